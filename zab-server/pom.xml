@@ -67,6 +67,10 @@
       <version>1.11.0</version>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
     <!-- Replaces the older version that zab-micrometer declares. -->
     <dependency>
       <groupId>io.micrometer</groupId>

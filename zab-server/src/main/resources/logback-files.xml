@@ -11,6 +11,7 @@
       <maxFileSize>50MB</maxFileSize>
     </triggeringPolicy>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>${LINE}</pattern>
     </encoder>
   </appender>
@@ -24,6 +25,7 @@
       <maxFileSize>50MB</maxFileSize>
     </triggeringPolicy>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>${LINE}</pattern>
     </encoder>
   </appender>

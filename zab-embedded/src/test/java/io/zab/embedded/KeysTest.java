@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.StartException;
+import io.zab.embedded.internal.ClientProperties;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.Values;
@@ -99,7 +100,11 @@ class KeysTest {
             zab.startup-timeout=-1s               | zab.startup-timeout is
             zab.timeouts.follower=1ms             | zab.timeouts.follower
             zab.recipes.lease=0                   | zab.recipes.lease is invalid
-            zab.recipes.heap-capacity=256         | zab.recipes.heap-capacity is invalid
+            zab.recipes.heap-capacity=256B        | zab.recipes.heap-capacity is invalid
+            zab.backup.interval=3600              | zab.backup.interval is "3600". Add a unit
+            zab.recipes.lease='30' # seconds      | zab.recipes.lease is "30". Add a unit
+            zab.disk-reserve=+200                 | zab.disk-reserve is "+200". Add a unit
+            zab.namespace=gr\uFFFDn               | not valid UTF-8
             zab.transport.threads=0               | zab.transport.threads is invalid
             zab.outstanding-max.requests=1        | Set both
             """)
@@ -132,11 +137,11 @@ class KeysTest {
                         "zab.peers[0]", "1=a:1",
                         "ZAB_PEERS_1_", "2=b:1",
                         "ZAB_PEERS_2", "3=c:1",
-                        "zab.timeouts.leader", "900",
+                        "zab.timeouts.leader", "900ms",
                         "zab.timeouts.follower", "2s",
                         "zab.recipes.lease", "PT1M",
                         "zab.payload-max", "2MB",
-                        "zab.disk-reserve", "10",
+                        "zab.disk-reserve", "10B",
                         "zab.observer", "ON"));
 
         assertThat(values.text(Key.PEERS)).contains("1=a:1,2=b:1,3=c:1");
@@ -147,6 +152,41 @@ class KeysTest {
         assertThat(values.bytes(Key.DISK_RESERVE)).contains(10L);
         assertThat(values.flag(Key.OBSERVER, false)).isTrue();
         values.requireValid();
+    }
+
+    @Test
+    void zeroNeedsNoUnit() {
+        Values values = new Values(Launcher.ZAB).read(Map.of("zab.bootstrap-wait", "0", "zab.disk-reserve", "0"));
+
+        assertThat(values.duration(Key.BOOTSTRAP_WAIT)).contains(Duration.ZERO);
+        assertThat(values.bytes(Key.DISK_RESERVE)).contains(0L);
+        values.requireValid();
+    }
+
+    @Test
+    void clientRefusesADurationWithoutAUnit() {
+        Map<String, String> settings =
+                Map.of("zab.servers", "127.0.0.1:1", "zab.token", "0123456789abcdef", "zab.propose-timeout", "30");
+
+        assertThatThrownBy(() -> new ClientProperties(new Values(Launcher.ZAB).read(settings)))
+                .hasMessageContaining("zab.propose-timeout is \"30\". Add a unit");
+    }
+
+    @Test
+    void variablesOfDockerLinksAreIgnored() {
+        Values values = new Values(Launcher.ZAB)
+                .read(Map.of(
+                        "ZAB_NAME", "/web/zab",
+                        "ZAB_1_NAME", "/web/zab-1",
+                        "ZAB_1_ENV_ZAB_PEERS", "1=a:1",
+                        "ZAB_ENV_JAVA_HOME", "/opt/java",
+                        "ZAB_PORT_7400_TCP_PORT_START", "7400",
+                        "ZAB_PORT_7400_TCP_END", "tcp://127.0.0.1:7402"));
+
+        values.requireValid();
+        assertThat(Key.values()).noneMatch(values::has);
+        assertThatThrownBy(() -> values.read(Map.of("ZAB_NAME", "orders")).requireValid())
+                .hasMessageContaining("Did you mean ZAB_CLUSTER?");
     }
 
     @Test

@@ -93,15 +93,24 @@ class TypedSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF"})
-    void keyBehindAByteOrderMarkIsRefusedUnlessTheNodeHasRunWithoutIt(String mark) {
-        assertThatThrownBy(
-                        () -> start(directory, mark + "zab.cluster", "orders").close())
-                .hasMessageContainingAll("zab.cluster", "byte order mark");
-
-        Zab.standalone(directory).close();
-        try (Zab zab = start(directory, mark + "zab.cluster", "orders")) {
-            assertThat(zab.node().status().cluster()).isEqualTo("default");
+    void keyBehindAByteOrderMarkIsRead(String mark) throws Exception {
+        try (Zab zab = start(directory, mark + "zab.namespace", "billing")) {
+            zab.counter("invoices").addAndGet(1).get();
         }
+        try (Zab zab = start(directory, "zab.namespace", "billing")) {
+            assertThat(zab.counter("invoices").addAndGet(1).get()).isEqualTo(2);
+        }
+        try (Zab zab = start(directory, mark + "zab.namespace", "billing")) {
+            assertThat(zab.counter("invoices").addAndGet(1).get()).isEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF"})
+    void indentedKeyBehindAByteOrderMarkIsRefused(String mark) {
+        // Properties ends the key at the indentation, and takes the rest of the line for the value.
+        assertThatThrownBy(() -> start(directory, mark, "zab.namespace=billing").close())
+                .hasMessageContainingAll("zab.namespace", "byte order mark");
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import io.zab.server.cli.ServerCommands;
 import io.zab.server.client.NodeClient;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
+import java.io.PrintStream;
 import java.util.function.ToIntFunction;
 
 /** The entry point of {@code zab-server.jar}. */
@@ -19,6 +20,8 @@ public final class Main {
         // Otherwise Jetty starts the MBean server to find this number, and Netty loads Flight Recorder.
         System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        System.setOut(new PrintStream(System.out, true, Terminal.charset()));
+        System.setErr(new PrintStream(System.err, true, Terminal.charset()));
         int status = command.applyAsInt(new Terminal(System.out, System.err));
         // A shutdown hook would be too early: after a signal, a command still needs its client to release a lock.
         NodeClient.stopAll();

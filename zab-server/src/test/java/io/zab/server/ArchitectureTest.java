@@ -34,6 +34,7 @@ class ArchitectureTest {
                     ".kv",
                     ".access",
                     ".http",
+                    ".text",
                     ".json")
             .map(name -> "io.zab.server" + name)
             .toList();

@@ -19,7 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -37,23 +41,23 @@ final class NodeOptions {
         return values(properties, new Binder(List.of()));
     }
 
-    /** Also looks for the rest of a wrapped peer list, whose names do not start with a letter. */
+    /** Also looks for the rest of a wrapped peer list, and for a byte order mark. Their names start with no letter. */
     static Values values(ZabProperties properties, ConfigurableEnvironment environment) {
         Values values = values(properties, Binder.get(environment));
         for (var source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> listed) {
                 Stream.of(listed.getPropertyNames())
-                        .filter(name -> name.matches("\\P{L}.*"))
+                        .filter(name -> name.matches("[^a-zA-Z].*"))
                         .forEach(name -> values.inspectForeign(name, String.valueOf(listed.getProperty(name))));
             }
         }
         return values;
     }
 
-    /** Also warns about missing units, which only the text in {@code source} shows. */
     static Values values(ZabProperties properties, Binder source) {
         Values values = new Values(Launcher.SPRING);
-        copy("zab", properties, values, source);
+        copy("zab", properties, values);
+        requireUnits(source, values);
         source.bind("spring.application.name", String.class).ifBound(name -> values.setDefault(Key.APPLICATION, name));
         if (properties.standalone()) {
             values.setDefault(Key.DATA_DIR, "zab-data");
@@ -79,22 +83,39 @@ final class NodeOptions {
                         NettyTransport.builder(), bean, name -> Tls.context(BundleContext.of(name, bundles))));
     }
 
+    /** Binds the properties again, because only their text shows that Spring has assumed milliseconds or bytes. */
+    private static void requireUnits(Binder source, Values values) {
+        source.bind("zab", Bindable.of(ZabProperties.class), new BindHandler() {
+            @Override
+            public Object onSuccess(
+                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+                if (result instanceof Duration || result instanceof DataSize) {
+                    String text = String.valueOf(source.bind(name, Bindable.of(Object.class))
+                            .orElse(""));
+                    values.lacksUnit(name.toString(), StringUtils.trimAllWhitespace(text), result instanceof DataSize);
+                }
+                return result;
+            }
+
+            @Override
+            public @Nullable Object onFailure(
+                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) {
+                // The first binding has succeeded, with the application's own converters.
+                return null;
+            }
+        });
+    }
+
     /** A size is passed in bytes, because its own text has the digits of the default locale. */
-    private static void copy(String name, @Nullable Object value, Values values, Binder source) {
-        if (value instanceof Duration || value instanceof DataSize) {
-            String property = String.valueOf(Key.named(name));
-            source.bind(property, Object.class)
-                    .ifBound(typed ->
-                            Values.warnIfBare(property, String.valueOf(typed).strip(), value instanceof DataSize));
-        }
+    private static void copy(String name, @Nullable Object value, Values values) {
         if (value instanceof Record) {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
                 Method accessor = component.getAccessor();
                 ReflectionUtils.makeAccessible(accessor);
-                copy(name + "." + component.getName(), ReflectionUtils.invokeMethod(accessor, value), values, source);
+                copy(name + "." + component.getName(), ReflectionUtils.invokeMethod(accessor, value), values);
             }
         } else if (value instanceof DataSize size) {
-            copy(name, size.toBytes() + "B", values, source);
+            copy(name, size.toBytes() + "B", values);
         } else if (value != null) {
             values.set(
                     Objects.requireNonNull(Key.named(name), name),

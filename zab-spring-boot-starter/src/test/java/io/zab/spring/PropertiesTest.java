@@ -4,10 +4,6 @@ import static io.zab.spring.Contexts.singleNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
@@ -33,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -99,7 +94,7 @@ class PropertiesTest {
             zab.payload-max=4097MB               | zab.payload-max is 4296015872B
             zab.memory-budget=1MB                | zab.memory-budget is 1048576
             zab.segment-size=1KB                 | zab.segment-size is 1024
-            zab.disk-reserve=-1                  | zab.disk-reserve is -1
+            zab.disk-reserve=-1B                 | zab.disk-reserve is -1
             zab.timeouts.heartbeat=1ms           | zab.timeouts.heartbeat is 1 ms
             zab.timeouts.follower=10ms           | zab.timeouts.follower is 10 ms
             zab.timeouts.leader=2s               | zab.timeouts.leader is 2000 ms; it must not exceed zab.timeouts.follower
@@ -111,10 +106,17 @@ class PropertiesTest {
             zab.snapshot-every.transactions=0 zab.snapshot-every.log-size=1MB  | zab.snapshot-every.transactions is 0
             zab.snapshot-every.log-size=0 zab.snapshot-every.transactions=1    | zab.snapshot-every.log-size is 0
             zab.recipes.lease=0s                 | zab.recipes.lease is invalid
-            zab.recipes.lease=10                 | zab.recipes.lease is 10 ms
+            zab.recipes.lease=10ms               | zab.recipes.lease is 10 ms
             zab.metrics.recipe-names=(other)     | zab.metrics.recipe-names is invalid
             zab.transport.bind-port=70000        | zab.transport.bind-port 70000 is outside
             zab.transport.queue-max=1MB          | zab.transport.queue-max 1048576 is less than 16 MiB
+            zab.backup.dir=b zab.backup.interval=3600 | zab.backup.interval is "3600". Add a unit
+            zab.recipes.lease=${seconds} seconds=30   | zab.recipes.lease is "30". Add a unit
+            zab.diskReserve=200                  | zab.disk-reserve is "200". Add a unit
+            zab.template.buffer-max=64           | zab.template.buffer-max is "64". Add a unit
+            zab.queues[mail.out].max-bytes=64    | zab.queues[mail.out].max-bytes is "64". Add a unit
+            zab.zookeeper.enabled=false zab.zookeeper.reap-interval=60 | zab.zookeeper.reap-interval is "60". Add a unit
+            \uFEFF=zab.namespace=billing         | byte order mark
             zab.transport.threads=0              | zab.transport.threads is invalid
             zab.tls.bundle=a zab.tls.shared-key=b zab.tls.enabled=true         | zab.tls.bundle are both set
             zab.tls.bundle=absent zab.tls.enabled=true                         | zab.tls.bundle is "absent"
@@ -323,26 +325,9 @@ class PropertiesTest {
     }
 
     @Test
-    void onlyValuesWithoutAUnitCauseAWarning() {
-        Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Level level = logger.getLevel();
-        logger.setLevel(Level.WARN);
-        lines.start();
-        logger.addAppender(lines);
-        try {
-            Contexts.standalone(directory)
-                    .withPropertyValues("zab.propose-timeout=10000", "zab.diskReserve=200", "zab.segment-size=7MB")
-                    .run(context -> assertThat(context).hasNotFailed());
-        } finally {
-            logger.detachAppender(lines);
-            logger.setLevel(level);
-        }
-
-        assertThat(lines.list)
-                .map(ILoggingEvent::getFormattedMessage)
-                .containsExactlyInAnyOrder(
-                        "zab.propose-timeout has no unit, so it is read as 10000 ms. Add a unit, such as ms or s",
-                        "zab.disk-reserve has no unit, so it is read as 200 bytes. Add a unit, such as B or MB");
+    void zeroNeedsNoUnit() {
+        Contexts.standalone(directory)
+                .withPropertyValues("zab.startup-timeout=0", "zab.disk-reserve=0", "zab.segment-size=7MB")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 }

@@ -76,7 +76,6 @@ public final class ClientProperties {
         this.values = values;
         this.startupTimeout = NodeSettings.readStart(values);
         refuseNodeKeys();
-        values.checkHiddenNames(false);
         CoordinationOptions recipes = NodeSettings.recipeOptions(values);
         recipes.lease()
                 .filter(lease -> lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(Frames.LEASE_MAX) > 0)

@@ -11,6 +11,10 @@ import org.slf4j.LoggerFactory;
 
 /** Reads values as people type them. Properties files and env files keep the quotes and comments that a shell drops. */
 public final class TypedText {
+    /** Completes the name of a setting that {@link #isUndecodable is undecodable}. */
+    public static final String UNDECODABLE = " has bytes that are not valid UTF-8. Save its file as UTF-8."
+            + " For a variable or an argument, set a locale such as LC_ALL=C.UTF-8";
+
     private static final Logger LOG = LoggerFactory.getLogger(Zab.class);
     private static final String QUOTE = "[\"'`\u2018\u2019\u201C\u201D]";
     private static final String BLANK = "[\\p{IsWhite_Space}\\p{Cf}]";
@@ -37,6 +41,11 @@ public final class TypedText {
     /** Returns a value without a trailing comment, quotes and invisible characters around it. */
     public static String value(String typed) {
         return unquote(trim(typed).replaceFirst(COMMENT + ".*", ""));
+    }
+
+    /** Returns whether the text has the character that a decoder puts in the place of invalid bytes. */
+    public static boolean isUndecodable(String text) {
+        return text.indexOf('\uFFFD') >= 0;
     }
 
     /** Also drops a byte order mark that was read as ISO 8859-1, as {@code Properties.load} reads a stream. */

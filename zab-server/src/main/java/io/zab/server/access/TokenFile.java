@@ -1,11 +1,10 @@
 package io.zab.server.access;
 
-import io.zab.embedded.internal.client.TokenText;
+import io.zab.server.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,19 +32,8 @@ final class TokenFile {
         if (tokens.problem() != null) {
             throw new IOException("the token file " + path + " " + tokens.problem());
         }
-        warnAboutSemicolons();
         if (isReadableByAll(path)) {
             LOG.warn("every user of this host can read the token file {}. Use mode 0600", path);
-        }
-    }
-
-    private void warnAboutSemicolons() {
-        List<Integer> lines = TokenText.linesWithRightAfterSemicolon(applied);
-        if (!lines.isEmpty()) {
-            LOG.warn(
-                    "the token file {} also grants the rights after the semicolon on the lines {}. Start a comment with #, and separate rights with commas",
-                    path,
-                    lines);
         }
     }
 
@@ -55,7 +43,7 @@ final class TokenFile {
             throw new IOException("the token file " + path + " is a directory, pipe or device. Use a regular file");
         }
         try {
-            return TokenText.read(path);
+            return TextFile.read(path);
         } catch (IOException e) {
             throw new IOException("the file of " + flag + " " + e.getMessage(), e);
         }
@@ -87,7 +75,6 @@ final class TokenFile {
             }
             applied = text;
             tokens = new Tokens(text);
-            warnAboutSemicolons();
             LOG.info("reloaded the token file {}: {} tokens", path, tokens.size());
         }
         String problem = tokens.problem();

@@ -1,5 +1,6 @@
 package io.zab.server.access;
 
+import io.zab.embedded.internal.TypedText;
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.embedded.internal.client.TokenText;
 import io.zab.recipes.internal.node.gateway.Rights;
@@ -56,7 +57,12 @@ final class Tokens implements ClientPort.Tokens {
             String token = words.get(0);
             Set<Right> rights = rights(words.subList(1, words.size()));
             boolean isClient = words.size() > 1 && words.get(1).equalsIgnoreCase("client");
-            if (!TokenText.isToken(token)) {
+            if (words.stream().anyMatch(TypedText::isUndecodable)) {
+                errors.add("line " + number + " has bytes that are not valid UTF-8; save the file as UTF-8");
+            } else if (words.stream().anyMatch(word -> word.contains(";"))) {
+                errors.add(
+                        "line " + number + " has a semicolon; start a comment with #, and separate rights with commas");
+            } else if (!TokenText.isToken(token)) {
                 errors.add("line " + number + " does not start with a token of " + TokenText.SYNTAX);
             } else if (clientTokens.contains(token) || (isClient && byToken.containsKey(token))) {
                 errors.add("line " + number

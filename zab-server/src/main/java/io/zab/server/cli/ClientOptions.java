@@ -3,6 +3,7 @@ package io.zab.server.cli;
 import io.zab.embedded.internal.client.TokenText;
 import io.zab.server.client.NodeClient;
 import io.zab.server.program.Command;
+import io.zab.server.text.TextFile;
 import io.zab.transport.netty.keys.HttpsFiles;
 import io.zab.transport.netty.keys.KeyException;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class ClientOptions {
     private @Nullable String token(Command command) {
         try {
             if (tokenFile != null) {
-                return TokenText.single(TokenText.read(command.nonEmpty("--token-file", tokenFile)));
+                return TokenText.single(TextFile.read(command.nonEmpty("--token-file", tokenFile)));
             }
             String variable = System.getenv(TOKEN_VARIABLE);
             return variable == null || variable.isBlank() ? null : TokenText.single(variable);

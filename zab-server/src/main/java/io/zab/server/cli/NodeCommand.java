@@ -51,7 +51,7 @@ import picocli.CommandLine;
         footer = {
             "",
             "Without options, the node runs standalone at 127.0.0.1:8081, with its data in zab-data.",
-            "It ignores ZAB_PEERS and the other ZAB_* variables. To use them, run start, or add --env.",
+            "It refuses ZAB_PEERS and the other ZAB_* variables. To use them, run start, or add --env.",
             "",
             "Example (node 1 of 3):",
             "  node --id 1 --data DIR --http 8081 \\",

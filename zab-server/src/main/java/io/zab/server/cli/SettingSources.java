@@ -7,25 +7,22 @@ import io.zab.server.program.Command;
 import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.Settings;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
  * Merges a properties file, the environment and the flags; the later source wins.
  *
- * <p>The environment is read only on request. It may describe another node, such as that of the service in the same
- * container, and must not change what a command line of flags does.
+ * <p>The environment is read only on request, because it may describe another node, such as that of the service in the
+ * same container. Without the request, a setting in it is refused.
  */
 final class SettingSources {
-    private static final Logger LOG = LoggerFactory.getLogger(SettingSources.class);
     private static final List<Key> TLS_FILES = List.of(Key.TLS_SHARED_KEY, Key.TLS_CERT, Key.TLS_KEY, Key.TLS_CA);
 
     @CommandLine.Option(
@@ -54,19 +51,16 @@ final class SettingSources {
      */
     Values read(Command command, Launcher launcher, Map<String, String> environment, Map<Key, String> foreignNames) {
         Values values = new Values(launcher);
+        Map<Key, String> flags = flags(command);
         if (file != null) {
-            values.read(load(command.nonEmpty("--config", file)));
+            values.readOwnFile(load(command.nonEmpty("--config", file), values));
         }
         if (isFlagsOnly()) {
-            warnIgnored(
-                    environment,
-                    true,
-                    "To use the environment, add --env"
-                            + (launcher == Launcher.NODE ? ", or run start instead of node" : ""));
+            refuseVariables(environment, flags.keySet(), values);
         } else {
             values.read(environment);
         }
-        Map<Key, String> flags = flags(command);
+        refuseSystemProperties(values);
         flags.forEach(values::set);
         if ("".equals(flags.get(Key.DYNAMIC_MEMBERSHIP)) && !values.flag(Key.OBSERVER, false)) {
             values.set(Key.DYNAMIC_MEMBERSHIP, "false");
@@ -124,24 +118,33 @@ final class SettingSources {
         return flags;
     }
 
-    private static Map<String, String> load(Path file) {
-        List<String> warnings = new ArrayList<>();
+    private static Map<String, String> load(Path file, Values values) {
         Map<String, String> entries = new HashMap<>();
-        Settings.load("the configuration", file, warnings)
+        Settings.parse("the configuration", file, repeated -> values.report(repeated + ". Keep one of the lines"))
                 .forEach((name, value) -> entries.put(name.toString(), value.toString()));
-        warnings.forEach(warning -> LOG.warn("{}", warning));
-        warnIgnored(entries, false, "Write each setting of " + Terminal.escape(file) + " as zab.NAME=VALUE");
         return entries;
     }
 
-    private static void warnIgnored(Map<String, String> source, boolean settings, String advice) {
-        List<String> names = source.entrySet().stream()
-                .filter(entry -> Values.isSetting(entry.getKey(), entry.getValue()) == settings)
+    /** A variable that is empty, or that a flag overrides, would change nothing. */
+    private static void refuseVariables(Map<String, String> environment, Set<Key> flags, Values values) {
+        List<String> names = environment.entrySet().stream()
+                .filter(entry -> Values.isSetting(entry.getKey(), entry.getValue()))
+                .filter(entry -> !entry.getValue().isBlank() && !flags.contains(Key.named(entry.getKey())))
                 .map(entry -> Terminal.escape(entry.getKey()))
                 .sorted()
                 .toList();
         if (!names.isEmpty()) {
-            LOG.warn("ignoring {}. {}", String.join(", ", names), advice);
+            values.report("The environment has " + String.join(", ", names) + ", but this command reads only flags."
+                    + " Add --env to apply the variables, or unset them if they are meant for another program");
+        }
+    }
+
+    private static void refuseSystemProperties(Values values) {
+        for (String name : System.getProperties().stringPropertyNames()) {
+            if (Key.named(name) != null) {
+                values.report("-D" + name + " is a system property, which the server does not read."
+                        + " Move it to the file of --config, a variable or a flag");
+            }
         }
     }
 }

@@ -34,6 +34,7 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         logs.getStatusManager().add(new NopStatusListener());
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logs);
+        encoder.setCharset(Terminal.charset());
         encoder.setLayout(new LineLayout());
         encoder.start();
         ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Finds the commands or options that a mistyped word probably means. */
-final class Suggestions {
+public final class Suggestions {
     private Suggestions() {}
 
     /** Returns the names that start with the word or are one typing error from it, ignoring case and leading dashes. */
@@ -21,8 +21,8 @@ final class Suggestions {
         return word.strip().replaceAll("^-+|=.*", "").toLowerCase(Locale.ROOT);
     }
 
-    /** An edit adds, removes or replaces one character, or swaps two adjacent ones. */
-    private static boolean isOneEditApart(String a, String b) {
+    /** Returns whether at most one character was added, removed, replaced or swapped with its neighbour. */
+    public static boolean isOneEditApart(String a, String b) {
         int start = 0;
         int endA = a.length();
         int endB = b.length();

@@ -2,6 +2,8 @@ package io.zab.server.program;
 
 import java.io.Console;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,14 @@ public record Terminal(PrintStream out, PrintStream err) {
         } catch (ReflectiveOperationException beforeJdk22) {
             return console;
         }
+    }
+
+    /** Returns the encoding of this process's output. A terminal without a locale reports ASCII, which says nothing. */
+    public static Charset charset() {
+        Console console = console();
+        return console == null || console.charset().equals(StandardCharsets.US_ASCII)
+                ? StandardCharsets.UTF_8
+                : console.charset();
     }
 
     /** Formats a user's text so that it cannot break or reorder the line, or control the terminal. Null becomes a dash. */

@@ -77,6 +77,9 @@ final class ClientSecurity {
                 throw ZooConfig.invalid("enforce.auth.enabled needs enforce.auth.schemes. Set it, such as to sasl");
             }
             schemes = listed.items();
+        } else if (listed != null && !saslRequired && settings.get("enforce.auth.enabled") == null) {
+            throw ZooConfig.invalid(
+                    listed.name() + " requires no login by itself. Add enforce.auth.enabled=true, or remove the key");
         } else if (listed != null) {
             warnings.add(listed.name() + " has no effect "
                     + (saslRequired ? "beside sessionRequireClientSASLAuth" : "without enforce.auth.enabled=true"));

@@ -48,6 +48,7 @@ record JaasSection(Map<String, String> users, @Nullable Keytab keytab) {
                         + ", but zab supports no custom modules. Use " + MODULES.get(0) + " or " + KERBEROS);
             }
             entry.getOptions().forEach((option, password) -> {
+                TextFiles.requireDecoded("The JAAS option " + option, option + password);
                 if (option.startsWith(USER)) {
                     users.put(option.substring(USER.length()), String.valueOf(password));
                 }

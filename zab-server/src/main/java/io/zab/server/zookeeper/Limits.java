@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +22,9 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
     private static final int CONNECTIONS_PER_ADDRESS = 60;
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
 
-    static Limits read(Settings settings, long tickMillis, List<String> warnings) {
+    static Limits read(Settings settings, long tickMillis) {
         return new Limits(
-                requestBytes(settings.nonEmpty(REQUEST_KEY), warnings),
+                requestBytes(settings.nonEmpty(REQUEST_KEY)),
                 tickMillis,
                 ticks(settings.nonEmpty("syncLimit")),
                 ticks(settings.nonEmpty("initLimit")));
@@ -44,17 +43,15 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
         return limit;
     }
 
-    /** Reads {@code maxCnxns}. As in ZooKeeper, a negative or malformed value sets no limit. */
-    static int connectionsPerPort(@Nullable Setting setting, List<String> warnings) {
+    /** Reads {@code maxCnxns}. As in ZooKeeper, a negative value sets no limit. */
+    static int connectionsPerPort(@Nullable Setting setting) {
         if (setting == null) {
             return 0;
         }
         try {
             return Math.max(0, Integer.decode(setting.value()));
         } catch (NumberFormatException e) {
-            warnings.add(setting.invalid("it is ignored. Use a number of connections")
-                    .getMessage());
-            return 0;
+            throw setting.invalid("use a number of connections");
         }
     }
 
@@ -62,19 +59,20 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
         return setting == null ? 0 : setting.number(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    private static int requestBytes(@Nullable Setting setting, List<String> warnings) {
-        try {
-            long bytes = setting == null ? REQUEST_BYTES : Long.decode(setting.value());
-            if (bytes > 0) {
-                return (int) Math.min(Integer.MAX_VALUE, bytes);
-            }
-        } catch (NumberFormatException e) {
-            // ZooKeeper also starts with a value such as 4M, and ignores it.
+    private static int requestBytes(@Nullable Setting setting) {
+        if (setting == null) {
+            return REQUEST_BYTES;
         }
-        warnings.add(Objects.requireNonNull(setting)
-                .invalid("it is ignored. Use a number of bytes, such as 4194304 or 0x400000")
-                .getMessage());
-        return REQUEST_BYTES;
+        long bytes;
+        try {
+            bytes = Long.decode(setting.value());
+        } catch (NumberFormatException e) {
+            bytes = 0;
+        }
+        if (bytes < 1) {
+            throw setting.invalid("use a number of bytes, such as 4194304 or 0x400000");
+        }
+        return (int) Math.min(Integer.MAX_VALUE, bytes);
     }
 
     /** Keeps the default heartbeat, because it paces elections and the sessions' leases. */

@@ -1,6 +1,7 @@
 package io.zab.server.zookeeper;
 
 import io.zab.server.program.CommandFailed;
+import io.zab.server.program.Suggestions;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.io.StringReader;
@@ -16,6 +17,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -143,8 +145,13 @@ public final class Settings {
         }
     }
 
-    /** Parses a file in the format of {@link Properties}, and adds a warning for each key with two values. */
-    public static Properties load(String what, Path file, List<String> warnings) {
+    /** Parses one of ZooKeeper's files. As there, a key's last value wins. */
+    static Properties load(String what, Path file, List<String> warnings) {
+        return parse(what, file, repeated -> warnings.add(repeated + "; the last value is used"));
+    }
+
+    /** Parses a file in the format of {@link Properties}, and describes each key with two values to {@code repeats}. */
+    public static Properties parse(String what, Path file, Consumer<String> repeats) {
         // Properties would take a pasted space for a part of the key, and then miss a comment or the separator.
         String text = TextFiles.read(what, file)
                 .replaceAll("(?m)^[\\h\\p{Cf}]++", "")
@@ -159,8 +166,7 @@ public final class Settings {
                 public synchronized @Nullable Object put(Object key, Object value) {
                     Object before = properties.put(key, value);
                     if (before != null && !before.equals(value)) {
-                        warnings.add(
-                                file + " sets " + Terminal.escape(key) + " more than once; the last value is used");
+                        repeats.accept(file + " sets " + Terminal.escape(key) + " more than once");
                     }
                     return before;
                 }
@@ -175,7 +181,12 @@ public final class Settings {
     @Nullable
     Setting get(String key) {
         read.add(key);
-        return all.get(key);
+        Setting setting = all.get(key);
+        if (setting != null) {
+            // A password has no comment.
+            TextFiles.requireDecoded(setting.name(), key.matches("(?i).*password") ? setting.raw() : setting.value());
+        }
+        return setting;
     }
 
     /** Like {@link #get}, but an empty value is as good as none. */
@@ -188,7 +199,7 @@ public final class Settings {
     List<Setting> matching(String keys) {
         List<Setting> found =
                 all.values().stream().filter(each -> each.key().matches(keys)).toList();
-        found.forEach(each -> read.add(each.key()));
+        found.forEach(each -> get(each.key()));
         return found;
     }
 
@@ -219,11 +230,12 @@ public final class Settings {
         return all.values().stream().filter(each -> !read.contains(each.key())).toList();
     }
 
-    /** Returns the key that was asked for and differs from this one only in case or by the prefix, or null. */
+    /** Returns the key that was asked for and differs from this one only in case, the prefix or a typo, or null. */
     @Nullable
     String intended(String key) {
+        String typed = key.toLowerCase(Locale.ROOT).replaceFirst("^(-d)?zookeeper\\.", "");
         return read.stream()
-                .filter(known -> known.equalsIgnoreCase(key) || key.equalsIgnoreCase(PREFIX + known))
+                .filter(known -> Suggestions.isOneEditApart(typed, known.toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElse(null);
     }

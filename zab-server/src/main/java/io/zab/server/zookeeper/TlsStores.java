@@ -60,7 +60,9 @@ final class TlsStores implements Supplier<SSLContext> {
 
         String secret() {
             if (passwordPath != null) {
-                return TextFiles.read(passwordPath.name(), passwordPath.path()).replaceFirst("\\R\\z", "");
+                String text = TextFiles.read(passwordPath.name(), passwordPath.path());
+                TextFiles.requireDecoded("The password in " + passwordPath.name(), text);
+                return text.replaceFirst("\\R\\z", "");
             }
             return password == null ? "" : password.raw().trim();
         }

@@ -1,5 +1,8 @@
 package io.zab.server.zookeeper;
 
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.Values;
 import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.Settings.Setting;
 import java.util.ArrayList;
@@ -7,15 +10,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Decides about the settings that zab does not read. One that protects data is refused, and any other is reported. */
+/** Decides about the settings that zab does not read. A mistake or a protection is refused; tuning is reported. */
 final class UnusedSettings {
     /** The keys that match are refused with the advice, unless their value is harmless. */
     private record Rule(Pattern keys, Predicate<Setting> harmless, String advice) {}
 
     private static final Predicate<Setting> OFF = Setting::isFalse;
     private static final Predicate<Setting> NEVER = setting -> false;
-    private static final String NO_EFFECT = " has no effect in ZooKeeper 3.9.5 or in zab";
+
+    /** Several distributions of ZooKeeper write this key, although no release reads it. */
+    private static final String WITHOUT_EFFECT = "requireClientAuthScheme";
+
     private static final Pattern LOOKS_LIKE_SECURITY = Pattern.compile(
             "(?i)auth|sasl|ssl|tls|acl|secur|passw|secret|cert|keystore|truststore|keytab|kerberos|jaas|digest|crypt|cipher"
                     + "|fips|x509|principal|super|login|allow|deny|whitelist");
@@ -81,24 +88,14 @@ final class UnusedSettings {
         List<String> refused = new ArrayList<>();
         List<String> ignored = new ArrayList<>();
         for (Setting setting : settings.unread()) {
-            String intended = settings.intended(setting.key());
             String name = Terminal.escape(setting.name());
-            Rule rule = RULES.stream()
-                    .filter(each -> each.keys().matcher(setting.key()).matches())
-                    .findFirst()
-                    .orElse(null);
-            if (rule != null && !rule.harmless().test(setting)) {
-                refused.add("  " + name + ": " + rule.advice());
-            } else if (name.startsWith("zab.")) {
-                warnings.add(name + " has no effect in zoo.cfg. Use its flag, or with zkServer.sh, set "
-                        + name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_") + " in zookeeper-env.sh");
-            } else if (intended != null) {
-                warnings.add(name + NO_EFFECT + ": the key is spelled " + intended);
-            } else if (setting.key().endsWith("requireClientAuthScheme")) {
-                warnings.add(name + NO_EFFECT + ". To require a login, set sessionRequireClientSASLAuth=true");
-            } else if (rule == null
-                    && LOOKS_LIKE_SECURITY.matcher(setting.key()).find()) {
-                warnings.add(name + NO_EFFECT + ", so it protects nothing. Check its spelling");
+            TextFiles.requireDecoded(setting.name(), setting.key());
+            String objection = objection(setting, settings);
+            if (objection != null) {
+                refused.add("  " + name + ": " + objection);
+            } else if (setting.key().endsWith(WITHOUT_EFFECT)) {
+                warnings.add(name + " has no effect in ZooKeeper 3.9.5 or in zab."
+                        + " To require a login, set sessionRequireClientSASLAuth=true");
             } else {
                 ignored.add(name);
             }
@@ -109,5 +106,35 @@ final class UnusedSettings {
                     String.join(System.lineSeparator(), refused)));
         }
         return ignored;
+    }
+
+    /** Returns why the setting cannot be ignored, or null. */
+    private static @Nullable String objection(Setting setting, Settings settings) {
+        String key = setting.key();
+        Rule rule = RULES.stream()
+                .filter(each -> each.keys().matcher(key).matches())
+                .findFirst()
+                .orElse(null);
+        if (rule != null && !rule.harmless().test(setting)) {
+            return rule.advice();
+        }
+        String intended = settings.intended(key);
+        if (intended != null) {
+            return "the key is spelled " + intended;
+        }
+        boolean prefixed = Values.isSetting(key, "");
+        Key own = Key.named(prefixed ? key : "zab." + key);
+        if (prefixed || own != null && own.launchers().contains(Launcher.ZOOKEEPER)) {
+            return "zoo.cfg cannot hold zab's own settings. Use a flag or --config, or with zkServer.sh, set "
+                    + (own == null ? Terminal.escape(key) : own.toString())
+                            .toUpperCase(Locale.ROOT)
+                            .replaceAll("[.-]", "_")
+                    + " in zookeeper-env.sh";
+        }
+        return rule == null
+                        && !key.endsWith(WITHOUT_EFFECT)
+                        && LOOKS_LIKE_SECURITY.matcher(key).find()
+                ? "ZooKeeper 3.9.5 has no such key, so it protects nothing. Check its spelling"
+                : null;
     }
 }

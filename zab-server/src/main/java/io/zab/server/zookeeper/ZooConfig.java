@@ -85,7 +85,7 @@ public final class ZooConfig {
         }
 
         long tick = settings.number("tickTime", 1, Integer.MAX_VALUE, TICK_MILLIS);
-        limits = Limits.read(settings, tick, warnings);
+        limits = Limits.read(settings, tick);
         monitorPorts = MonitorSettings.read(settings, warnings);
         sessionMin = sessionTimeout(settings, "minSessionTimeout", 2 * tick);
         sessionMax = sessionTimeout(settings, "maxSessionTimeout", 20 * tick);
@@ -96,7 +96,7 @@ public final class ZooConfig {
         reapInterval =
                 Duration.ofMillis(settings.number("znode.container.checkIntervalMs", 1, Integer.MAX_VALUE, 60_000));
         connectionsPerAddress = Limits.connectionsPerAddress(settings.get("maxClientCnxns"), warnings);
-        connectionsPerPort = Limits.connectionsPerPort(settings.nonEmpty("maxCnxns"), warnings);
+        connectionsPerPort = Limits.connectionsPerPort(settings.nonEmpty("maxCnxns"));
         words = words(settings.nonEmpty("4lw.commands.whitelist"), warnings);
         security = new ClientSecurity(settings, warnings);
 

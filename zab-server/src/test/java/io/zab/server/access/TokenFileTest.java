@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.zab.embedded.internal.client.TokenText;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class TokenFileTest {
                 "$A read,write",
                 "\uFEFF$A read, write\r\n\r\n",
                 "# $B admin\r  $A\tREAD Write # admin\r",
-                ";$B admin\n//$B admin\n\"$A\";\"read,write\";\n",
+                ";$B admin\n//$B admin\n\"$A\",\"read,write\" # not; admin\n",
                 "\u201C$A\u201D:\u00A0read\u200B,write"
             })
     void readsFilesAsPeopleSaveThem(String text) throws IOException {
@@ -66,11 +67,31 @@ class TokenFileTest {
                 .withMessageNotContaining("secret");
     }
 
-    @Test
-    void findsRightsThatASemicolonDoesNotCommentOut() {
-        String text = "T read ; admin\nT;read\nT read;\nT read # write; admin\n;T read;admin\r\nT;READ;write";
+    @ParameterizedTest
+    @ValueSource(strings = {"$B read ;admin", "$B read; admin", "$B;admin", "$B client ns=a ; ns=b"})
+    void lineWithASemicolonAfterItsTokenGrantsNothing(String line) throws IOException {
+        assertThatIOException()
+                .isThrownBy(() -> new TokenFile(write(line), "--http-tokens"))
+                .withMessageContaining("line 1 has a semicolon")
+                .withMessageNotContaining("secret");
 
-        assertThat(TokenText.linesWithRightAfterSemicolon(text)).containsExactly(1, 6);
+        TokenFile file = new TokenFile(write("$A read"), "--http-tokens");
+        change(file, "$A read\n" + line);
+        assertThat(file.tokens().rightsOf(A)).containsExactly(Right.READ);
+        assertThat(file.tokens().rightsOf(B)).isEmpty();
+        assertThat(file.tokens().clientRightsOf(B)).isNull();
+    }
+
+    @Test
+    void codePageIsRefusedOnlyOutsideComments() throws IOException {
+        Path file = directory.resolve("t");
+        Files.writeString(file, A + " read # f\u00FCr\n", StandardCharsets.ISO_8859_1);
+        assertThat(new TokenFile(file, "--http-tokens").tokens().rightsOf(A)).containsExactly(Right.READ);
+
+        Files.writeString(file, A + "\u00A0read\n", StandardCharsets.ISO_8859_1);
+        assertThatIOException()
+                .isThrownBy(() -> new TokenFile(file, "--http-tokens"))
+                .withMessageContaining("UTF-8");
     }
 
     @Test

@@ -3,27 +3,27 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
-import io.zab.embedded.Zab;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.Values;
+import io.zab.server.ChildJvm;
+import io.zab.server.Main;
 import io.zab.server.http.RawClient;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class SettingSourcesTest {
@@ -56,14 +56,72 @@ class SettingSourcesTest {
     }
 
     @Test
-    void environmentIsIgnoredUnlessRequested() {
+    void variablesAreRefusedUnlessRequested() {
         Map<String, String> environment = Map.of("ZAB_PEERS", "1=a:1", "ZAB_DATA_DIR", "other", "ZAB_TYPO", "1");
 
-        assertThat(Key.values()).noneMatch(read(environment)::has);
-        assertThat(Key.values())
-                .filteredOn(read(environment, "--standalone")::has)
-                .containsExactly(Key.STANDALONE);
+        assertThatThrownBy(() -> read(environment, "--standalone"))
+                .hasMessageContainingAll("ZAB_DATA_DIR, ZAB_PEERS, ZAB_TYPO", "--env", "unset");
         assertThatThrownBy(() -> read(environment, "--env")).hasMessageContaining("ZAB_TYPO is not a setting");
+    }
+
+    @Test
+    void foreignEmptyAndOverriddenVariablesNeedNoRequest() {
+        Map<String, String> environment = Map.of(
+                "ZAB_SERVICE_HOST", "127.0.0.1",
+                "ZAB_PORT", "tcp://127.0.0.1:80",
+                "ZAB_JAVA_OPTS", "-Xmx1g",
+                "ZAB_API_TOKEN", "secret",
+                "ZAB_PEERS", "",
+                "ZAB_DATA_DIR", "other");
+
+        assertThat(read(environment, "--standalone", "--data=own").text(Key.DATA_DIR))
+                .contains("own");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            http.tokens=secret            | Did you mean zab.http.tokens?
+            --http-tokens secret          | Did you mean zab.http.tokens?
+            export ZAB_HTTP_TOKENS=secret | export is not a setting
+            2=b:7400                      | backslash
+            zab.cluster=b                 | zab.cluster more than once
+            """)
+    void lineOfTheFileThatWouldHaveNoEffectIsRefused(String line, String message) throws IOException {
+        String settings = file("zab.properties", "zab.cluster=a", line);
+
+        assertThatThrownBy(() -> read(Map.of(), "--config", settings))
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    @Tag("integration")
+    void systemPropertyIsRefused() throws Exception {
+        ChildJvm server = new ChildJvm(
+                List.of("-Dzab.http.tokens=tokens"),
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                List.of("start"),
+                directory.resolve("log"),
+                false);
+
+        assertThat(server.awaitExit()).isEqualTo(2);
+        assertThat(server.logTail()).contains("-Dzab.http.tokens");
+    }
+
+    @Test
+    void codePageIsRefusedInAValueButNotInAComment() throws IOException {
+        Path file = directory.resolve("zab.properties");
+        String word = "\u0434\u0430\u043D\u043D\u044B\u0435";
+        Charset codePage = Charset.forName("windows-1251");
+
+        Files.writeString(file, "# " + word + "\nzab.cluster=orders # " + word, codePage);
+        assertThat(read(Map.of(), "--config", file.toString()).text(Key.CLUSTER))
+                .contains("orders");
+
+        Files.writeString(file, "zab.data-dir=" + word, codePage);
+        assertThatThrownBy(() -> read(Map.of(), "--config", file.toString()))
+                .hasMessageContainingAll("zab.data-dir", "UTF-8");
     }
 
     @Test
@@ -181,7 +239,7 @@ class SettingSourcesTest {
     void lostDirectorySettingDoesNotSelectTheDefaultDirectory() throws Exception {
         assertThatThrownBy(() -> read(Map.of("ZAB_DATA_DIR", ""), "--env", "--standalone"))
                 .hasMessageContaining("zab.data-dir is empty");
-        String settings = file("zab.properties", "zab.standalone=true", "zab.http.address=0", "data-dir=volume");
+        String settings = file("zab.properties", "zab.standalone=true", "zab.http.address=0");
         assertThat(CommandRun.expect(2, "start", "--config", settings).err()).contains("zab.data-dir is missing");
     }
 
@@ -191,31 +249,13 @@ class SettingSourcesTest {
     }
 
     @Test
-    void bareNumberKeepsItsMeaningAndWarnsUnlessItsFlagTakesMilliseconds() {
-        Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Level level = logger.getLevel();
-        logger.setLevel(Level.WARN);
-        lines.start();
-        logger.addAppender(lines);
-        try {
-            Values values = read(
-                    Map.of("ZAB_PROPOSE_TIMEOUT", "10000", "ZAB_DISK_RESERVE", "200", "ZAB_BOOTSTRAP_WAIT", "0"),
-                    "--env",
-                    "--lease=3000");
-            assertThat(values.duration(Key.PROPOSE_TIMEOUT)).contains(Duration.ofSeconds(10));
-            assertThat(values.bytes(Key.DISK_RESERVE)).contains(200L);
-            assertThat(values.duration(Key.BOOTSTRAP_WAIT)).contains(Duration.ZERO);
-            assertThat(values.duration(Key.LEASE)).contains(Duration.ofSeconds(3));
-        } finally {
-            logger.detachAppender(lines);
-            logger.setLevel(level);
-        }
+    void numberNeedsAUnitUnlessItsFlagTakesMilliseconds() {
+        Values values = read(Map.of(), "--lease=3000", "--bootstrap-wait=10", "--backup-interval=3600");
 
-        assertThat(lines.list)
-                .map(ILoggingEvent::getFormattedMessage)
-                .containsExactlyInAnyOrder(
-                        "zab.propose-timeout has no unit, so it is read as 10000 ms. Add a unit, such as ms or s",
-                        "zab.disk-reserve has no unit, so it is read as 200 bytes. Add a unit, such as B or MB");
+        assertThat(values.duration(Key.LEASE)).contains(Duration.ofSeconds(3));
+        assertThat(values.duration(Key.BOOTSTRAP_WAIT)).contains(Duration.ofMillis(10));
+        values.requireValid();
+        assertThat(values.duration(Key.BACKUP_INTERVAL)).isEmpty();
+        assertThatThrownBy(values::requireValid).hasMessageContaining("\"3600\". Add a unit");
     }
 }

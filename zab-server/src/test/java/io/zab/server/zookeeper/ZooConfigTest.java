@@ -131,7 +131,7 @@ class ZooConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,true", "UTF-8,false", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false"})
+    @CsvSource({"UTF-8,true", "UTF-8,false", "UTF-16LE,true", "UTF-16BE,true", "UTF-32LE,true"})
     void readsFilesAsEditorsSaveThem(String encoding, boolean byteOrderMark) throws IOException {
         String mark = byteOrderMark ? "\uFEFF" : "";
         String text = mark + """
@@ -164,6 +164,31 @@ class ZooConfigTest {
                 directory.resolve("zoo.cfg"), "# Gr\u00FC\u00DFe\ndataDir=d\n" + PORT, StandardCharsets.ISO_8859_1);
 
         assertThat(ZooConfig.read(file, system).dataDir).isEqualTo(Path.of("d"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ISO-8859-1, dataLogDir=gr\u00FCn",
+        "ISO-8859-1, SASLAuthenticationProvider.superPassword=hunter2 #\u00FC",
+        "ISO-8859-1, \u00A0server.1=a:1:2",
+        "UTF-16LE, tickTime=2000"
+    })
+    void settingInAnotherEncodingIsRefused(String encoding, String line) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("zoo.cfg"), "dataDir=d\n" + PORT + "\n" + line, Charset.forName(encoding));
+
+        assertThatThrownBy(() -> ZooConfig.read(file, system))
+                .hasMessageContaining("UTF-8")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void jaasPasswordInAnotherEncodingIsRefused() throws IOException {
+        String section = "Server { " + DIGEST_MODULE + " required user_bob=\"hunter2\u00FC\"; };";
+        Path file = Files.writeString(directory.resolve("jaas.conf"), section, StandardCharsets.ISO_8859_1);
+        system.setProperty(JAAS, file.toString());
+
+        assertRefused(PORT).hasMessageContainingAll("user_bob", "UTF-8").hasMessageNotContaining("hunter2");
     }
 
     @ParameterizedTest
@@ -270,23 +295,32 @@ class ZooConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "requireClientAuthScheme=sasl",
-                "skipACL=true",
-                "zookeeper.skipACL=yes",
-                "enforce.auth.schemes=digest",
-                "clientportaddress=127.0.0.1",
-                "ssl.keystore.pasword=hunter2"
-            })
+    @CsvSource(delimiter = '|', textBlock = """
+            zookeeper.skipACL=hunter2       | the key is spelled skipACL
+            clientportaddress=hunter2       | the key is spelled clientPortAddress
+            clientPortAdress=hunter2        | the key is spelled clientPortAddress
+            ssl.keystore.pasword=hunter2    | protects nothing
+            zab.http.tokens=hunter2         | ZAB_HTTP_TOKENS
+            ZAB_JOIN_ONLY=hunter2           | ZAB_JOIN_ONLY
+            http.tokens=hunter2             | ZAB_HTTP_TOKENS
+            zab.typo=hunter2                | zookeeper-env.sh
+            enforce.auth.schemes=hunter2    | enforce.auth.enabled
+            """)
+    void misspeltOrMisplacedKeyIsRefusedWithoutItsValue(String line, String message) {
+        assertRefused(PORT, line)
+                .hasMessageContainingAll(line.replaceFirst("=.*", ""), message)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"requireClientAuthScheme=sasl", "skipACL=true"})
     void settingThatDoesNothingInZookeeperGetsAWarningOfItsOwn(String line) throws IOException {
         ZooConfig config = read(PORT, line);
 
         assertThat(config.warnings)
                 .singleElement()
                 .asString()
-                .startsWith(line.replaceFirst("=.*", " has no effect"))
-                .doesNotContain("hunter2");
+                .startsWith(line.replaceFirst("=.*", " has no effect"));
         assertThat(config.security.skipAcls).isFalse();
         assertThat(config.security.requiredSchemes).isEmpty();
     }
@@ -390,6 +424,9 @@ class ZooConfigTest {
             client.portUnification=true      | needs ssl.keyStore.location
             secureClientPortAddress=host     | it needs secureClientPort
             secureClientPort=2281            | needs ssl.keyStore.location
+            jute.maxbuffer=4M                | jute.maxbuffer is "4M"
+            jute.maxbuffer=-1                | jute.maxbuffer is "-1"
+            maxCnxns=many                    | maxCnxns is "many"
             tickTime=0                       | tickTime is "0"
             minSessionTimeout=90000          | maxSessionTimeout is only 60000
             dataDir=                         | specify a path
@@ -510,13 +547,13 @@ class ZooConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4096,4096,0", "0x9fffff,10485759,0", "4294967296,2147483647,0", "4M,1048575,1", "-1,1048575,1"})
-    void readsTheRequestLimitAndPrefersTheSystemProperty(String value, int bytes, int warnings) throws IOException {
+    @CsvSource({"4096,4096", "0x9fffff,10485759", "4294967296,2147483647"})
+    void readsTheRequestLimitAndPrefersTheSystemProperty(String value, int bytes) throws IOException {
         assertThat(read(PORT, "jute.maxbuffer=" + value).limits.requestBytes()).isEqualTo(bytes);
         system.setProperty("jute.maxbuffer", value);
         ZooConfig config = read(PORT, "jute.maxbuffer=77");
         assertThat(config.limits.requestBytes()).isEqualTo(bytes);
-        assertThat(config.warnings).hasSize(warnings);
+        assertThat(config.warnings).isEmpty();
     }
 
     @Test

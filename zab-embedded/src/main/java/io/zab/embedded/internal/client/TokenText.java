@@ -1,5 +1,6 @@
 package io.zab.embedded.internal.client;
 
+import io.zab.embedded.internal.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -11,7 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** Reads the files that hold tokens, in the forms in which editors and shells save them. */
 public final class TokenText {
@@ -21,14 +21,12 @@ public final class TokenText {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=-]{16,1024}");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\x00\\x1A]");
     private static final Pattern COMMENT = Pattern.compile("^[\\p{IsWhite_Space}\"']*(;|//).*|#.*", Pattern.DOTALL);
-    private static final Pattern SEPARATORS = Pattern.compile("[,;:|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]+");
-    private static final Pattern RIGHT_AND_SEMICOLON =
-            Pattern.compile("(?i)\\b(read|write|admin|administer|(?:ns|app)=[\\w.*-]+)[^\\w\\r\\n;]*+;");
+    private static final Pattern SEPARATORS = Pattern.compile("[,:|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]+");
 
     private TokenText() {}
 
     /**
-     * Returns the text of a file in UTF-8 or UTF-16.
+     * Returns the text of a client's file, which is UTF-8 unless it has the byte order mark of UTF-16.
      *
      * @throws IOException with a message that completes "the file". It omits the path, which may be a misplaced token
      */
@@ -68,18 +66,6 @@ public final class TokenText {
                 .toList();
     }
 
-    /** Returns the numbers of the lines that have a semicolon between rights. It may be meant to start a comment. */
-    public static List<Integer> linesWithRightAfterSemicolon(String text) {
-        List<List<String>> whole = lines(text);
-        // A semicolon directly after the token is a spreadsheet's separator.
-        List<List<String>> cut = lines(RIGHT_AND_SEMICOLON.matcher(text).replaceAll("$1#"));
-        return IntStream.range(0, whole.size())
-                .filter(i -> cut.get(i).size() > 1
-                        && cut.get(i).size() < whole.get(i).size())
-                .mapToObj(i -> i + 1)
-                .toList();
-    }
-
     public static boolean isToken(String word) {
         return TOKEN.matcher(word).matches();
     }
@@ -97,7 +83,9 @@ public final class TokenText {
                     lines.isEmpty() ? "holds no token" : "has " + lines.size() + " lines. Keep only one token");
         }
         String token = lines.get(0).get(0);
-        if (!isToken(token)) {
+        if (TypedText.isUndecodable(token)) {
+            throw new IllegalArgumentException(TypedText.UNDECODABLE.strip());
+        } else if (!isToken(token)) {
             throw new IllegalArgumentException("does not start with a token, which has " + SYNTAX);
         }
         return token;

@@ -136,8 +136,10 @@ final class NodeProcess {
         command.addAll(options);
         command.addAll(tlsOptions);
         Path log = directory.resolve("node.log");
-        process = new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // The user's variables describe other nodes.
+        builder.environment().keySet().removeIf(name -> name.startsWith("ZAB_"));
+        process = builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         if (doomed) {
