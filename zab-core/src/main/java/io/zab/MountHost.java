@@ -98,6 +98,11 @@ public interface MountHost {
     /** Returns why the voters hold this mount's next version back, with the remedy. It is null if they do not, or if this node is not ready. */
     @Nullable String heldUpgrade();
 
+    /** Returns whether the node has caught up since its start. Until then, its state may be empty or a step of the replay. */
+    default boolean hasCaughtUp() {
+        return true;
+    }
+
     /** Returns whether the node's state must not be used; see {@link ClusterAdmin#suspendedReason}. */
     boolean isSuspended();
 

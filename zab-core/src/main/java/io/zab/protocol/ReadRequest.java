@@ -15,6 +15,8 @@ public interface ReadRequest {
         /** Waiting for the leader's reply. */
         ASKED,
         /** The read index is known, but the application has not yet reported the read as done. */
-        WAITING_FOR_APPLY
+        WAITING_FOR_APPLY,
+        /** A local read waits until this process is ready for the first time. */
+        CATCHING_UP
     }
 }

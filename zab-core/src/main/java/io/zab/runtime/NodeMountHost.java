@@ -110,6 +110,11 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public boolean hasCaughtUp() {
+        return scope.board().hasCaughtUp();
+    }
+
+    @Override
     public boolean isSuspended() {
         return scope.board().suspendedReason() != null;
     }

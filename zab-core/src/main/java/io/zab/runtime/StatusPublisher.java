@@ -143,6 +143,9 @@ final class StatusPublisher {
         slowNodeLog.update(peer.leftBehind());
         scope.log().metrics().checkSlowNodeWait(peer.slowNodeWaitNanos());
         withoutStanding = status;
+        if (status.ready()) {
+            scope.board().publishCaughtUp();
+        }
         publishAndNotify(withStanding(status), now);
         progressLog.update(scope.board().peer().ready(), unreadyNanos, now);
     }

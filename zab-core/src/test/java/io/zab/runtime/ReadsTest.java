@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.OverloadedException;
+import io.zab.Role;
 import io.zab.Transaction;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import io.zab.runtime.support.RuntimeMark;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +36,39 @@ class ReadsTest {
 
     private static List<String> read(RuntimeCluster cluster, int id) throws Exception {
         return get(cluster.node(id).read(cluster.journal(id)::texts));
+    }
+
+    /** Returns node 1, which has served and then lost its quorum. */
+    private static ZabNode lastSurvivor(RuntimeCluster cluster, Consumer<ZabNodeBuilder> change) {
+        cluster.ids().forEach(id -> cluster.start(id, change));
+        cluster.awaitAllReady();
+        cluster.close(2);
+        cluster.close(3);
+        ZabNode node = cluster.node(1);
+        cluster.await("it has no leader", () -> node.status().role() == Role.LOOKING);
+        return node;
+    }
+
+    @Test
+    void localReadAfterRestartWaitsUntilTheNodeHasCaughtUp() throws Exception {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("restart")) {
+            Zxid first = get(cluster.node(1).propose(bytes("a"))).zxid();
+            get(cluster.node(1).propose(bytes("b")));
+            cluster.ids().forEach(cluster::close);
+            ZabNode node = cluster.start(1);
+            Duration patient = Duration.ofMinutes(1);
+            var local = node.readLocal(cluster.journal(1)::texts, patient);
+            var atLeast = node.readAtLeast(first, cluster.journal(1)::texts, patient);
+
+            assertThat(failure(node.readLocal(cluster.journal(1)::texts, Duration.ofMillis(50))))
+                    .isInstanceOf(DeadlinePassedException.class)
+                    .hasMessageContaining("passed before the node had caught up after its start");
+            cluster.start(2);
+
+            assertThat(get(local)).containsExactly("a", "b");
+            assertThat(get(atLeast)).containsExactly("a", "b");
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
+        }
     }
 
     @Test
@@ -133,7 +169,7 @@ class ReadsTest {
     @Test
     void onlyLocalReadsSucceedWithoutQuorum() throws Exception {
         try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
-            ZabNode node = cluster.start(1);
+            ZabNode node = lastSurvivor(cluster, builder -> {});
 
             CompletableFuture<Integer> linear = node.read(() -> 1, Duration.ofMillis(50));
             assertThat(get(node.readLocal(() -> 2))).isEqualTo(2);
@@ -238,7 +274,7 @@ class ReadsTest {
     @Test
     void localReadSucceedsWhenOtherRequestsExhaustPermits() throws Exception {
         try (RuntimeCluster cluster = new RuntimeCluster("full", 3)) {
-            ZabNode node = cluster.start(1, builder -> builder.outstandingMax(4, 1 << 20));
+            ZabNode node = lastSurvivor(cluster, builder -> builder.outstandingMax(4, 1 << 20));
             List<CompletableFuture<?>> waiting = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
                 waiting.add(node.propose(bytes("x"), Duration.ofMinutes(5)));

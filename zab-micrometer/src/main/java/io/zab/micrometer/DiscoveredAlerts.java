@@ -3,6 +3,7 @@ package io.zab.micrometer;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.node.console.Backlog;
 import io.zab.recipes.internal.node.console.JobHealth;
+import io.zab.recipes.internal.process.job.ControlHandle;
 import io.zab.recipes.job.JobStatus;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -94,7 +95,7 @@ final class DiscoveredAlerts {
     }
 
     private Optional<JobStatus> job(String name) {
-        return recipes.jobControl(name).localStatus();
+        return ControlHandle.knownStatus(recipes.jobControl(name));
     }
 
     /** Removes the series from every registry. */

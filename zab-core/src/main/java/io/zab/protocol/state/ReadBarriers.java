@@ -7,8 +7,10 @@ import io.zab.protocol.ReadRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Tracks the application's reads until they are done.
@@ -28,6 +30,9 @@ import java.util.List;
  *
  * <p>A request belongs to one session, and replies from a former leader are ignored. A read
  * index that was already received stays valid: it is committed and was confirmed after the read began.
+ *
+ * <p>Invariant (S28): a local read runs only after this process has been ready. Its registration record is then applied,
+ * and follows every record that an earlier process of this peer applied.
  */
 public final class ReadBarriers {
     private record Asked(long id, long startedAt, List<ReadRequest> barriers) {}
@@ -40,6 +45,12 @@ public final class ReadBarriers {
     private final ArrayDeque<Asked> asked = new ArrayDeque<>();
 
     private final LinkedHashSet<ReadRequest> indexed = new LinkedHashSet<>();
+
+    /** The local reads that arrived before this process was first ready, with the zxid that each needs. */
+    private final Map<ReadRequest, Zxid> early = new LinkedHashMap<>();
+
+    private boolean caughtUp;
+
     /** Request ids are never reused, even across sessions. */
     private long lastId;
 
@@ -66,8 +77,19 @@ public final class ReadBarriers {
     public void add(ReadRequest barrier, Zxid point) {
         if (closed) {
             fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING);
-        } else {
+        } else if (caughtUp) {
             assignReadIndex(barrier, point);
+        } else {
+            early.put(barrier, point);
+        }
+    }
+
+    /** Lets local reads run from now on, also while the peer has no leader. */
+    void onReady() {
+        if (!caughtUp) {
+            caughtUp = true;
+            early.forEach(this::assignReadIndex);
+            early.clear();
         }
     }
 
@@ -76,7 +98,7 @@ public final class ReadBarriers {
     }
 
     public int unanswered() {
-        int count = waiting.size() + indexed.size();
+        int count = waiting.size() + early.size() + indexed.size();
         for (Asked request : asked) {
             count += request.barriers.size();
         }
@@ -139,7 +161,7 @@ public final class ReadBarriers {
     // ---- deadlines and shutdown
 
     public boolean isEmpty() {
-        return waiting.isEmpty() && asked.isEmpty() && indexed.isEmpty();
+        return waiting.isEmpty() && asked.isEmpty() && early.isEmpty() && indexed.isEmpty();
     }
 
     public void expireDeadlines() {
@@ -151,6 +173,7 @@ public final class ReadBarriers {
         asked.forEach(request -> request.barriers.removeIf(barrier -> failIfExpired(barrier, ReadRequest.Phase.ASKED)));
         // A request whose reads have all expired must not block the next one.
         asked.removeIf(request -> request.barriers.isEmpty());
+        early.keySet().removeIf(barrier -> failIfExpired(barrier, ReadRequest.Phase.CATCHING_UP));
         indexed.removeIf(barrier -> failIfExpired(barrier, ReadRequest.Phase.WAITING_FOR_APPLY));
     }
 
@@ -159,7 +182,7 @@ public final class ReadBarriers {
         if (late) {
             context.effects.mark(
                     switch (phase) {
-                        case WAITING -> Mark.READ_EXPIRED_UNASKED;
+                        case WAITING, CATCHING_UP -> Mark.READ_EXPIRED_UNASKED;
                         case ASKED -> Mark.READ_EXPIRED_UNANSWERED;
                         case WAITING_FOR_APPLY -> Mark.READ_EXPIRED_UNAPPLIED;
                     });
@@ -181,6 +204,8 @@ public final class ReadBarriers {
             request.barriers.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.ASKED));
         }
         asked.clear();
+        early.keySet().forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.CATCHING_UP));
+        early.clear();
         indexed.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING_FOR_APPLY));
         indexed.clear();
     }

@@ -161,10 +161,17 @@ public final class Submissions {
         passResendBarrier(zxid);
     }
 
+    private void releaseLocalReads() {
+        if (open()) {
+            context.barriers.onReady();
+        }
+    }
+
     private void updateFromPeerTable(@Nullable PeerEntry own) {
         BootId boot = context.settings.boot();
         if (own != null && own.boot().equals(boot)) {
             incarnation = own.incarnation();
+            releaseLocalReads();
         } else if (incarnation != null) {
             superseded = true;
         }
@@ -180,6 +187,7 @@ public final class Submissions {
             return;
         }
         session = Session.OPEN;
+        releaseLocalReads();
         waiting.removeIf(this::refuseIfTooLarge);
         toResend = new ArrayDeque<>(numbered);
         if (!toResend.isEmpty()) {

@@ -147,6 +147,7 @@ public final class RequestExceptions {
             case ASKED -> "before the leader confirmed that it still leads. Phase: asked by ";
             case WAITING_FOR_APPLY ->
                 "before the state machine reached the required zxid. Phase: waiting for the state machine of ";
+            case CATCHING_UP -> "before the node had caught up after its start. Phase: queued at ";
         };
         return cause == Outcome.Cause.DEADLINE
                 ? new DeadlinePassedException(NOT_READ + "the deadline of " + Nanos.millis(deadline) + " ms passed "

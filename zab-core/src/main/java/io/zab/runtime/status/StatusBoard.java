@@ -62,6 +62,7 @@ public final class StatusBoard {
     private volatile @Nullable Throwable failure;
     private volatile long leaderSilenceMaxNanos = Long.MAX_VALUE;
     private volatile @Nullable Long firstReadyNanos;
+    private volatile boolean caughtUp;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -110,6 +111,11 @@ public final class StatusBoard {
         if (before.ready() != peer.ready() || before.role() != peer.role()) {
             signal();
         }
+    }
+
+    /** Records that the peer is ready, whatever its standing. Protocol thread. */
+    public void publishCaughtUp() {
+        caughtUp = true;
     }
 
     /** Publishes the progress of a leader's observers. Protocol thread. */
@@ -235,6 +241,10 @@ public final class StatusBoard {
     /** Returns the {@link System#nanoTime} at which the node first became ready, or null. */
     public @Nullable Long firstReadyNanos() {
         return firstReadyNanos;
+    }
+
+    public boolean hasCaughtUp() {
+        return caughtUp;
     }
 
     /** Returns whether the node is applying committed records on its way to being ready. */

@@ -4,15 +4,19 @@ import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.message.PeerEntry;
 import io.zab.message.PeerState;
+import io.zab.message.ReadResult;
 import io.zab.message.SyncPlan;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Mark;
 import io.zab.protocol.OnePeer;
 import io.zab.protocol.ReadRequest;
+import io.zab.protocol.history.HistoryTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -205,8 +209,39 @@ class ReadBarriersTest {
         assertThat(peer.peer.status().committed()).isEqualTo(Zxid.of(2, 3));
     }
 
+    /** Applies this process's registration record, and then loses the leader. */
+    private void serveAndLoseLeader() {
+        open(3, 2);
+        peer.receive(3, new Message.Records(session, 2, OnePeer.batch("2:3", "2:4", "h"), Zxid.of(2, 3), 0))
+                .round(1)
+                .answer(new ReadResult.Batches(List.of(
+                        HistoryTest.forming("0:0", "1:0", 3),
+                        HistoryTest.seal("1:0", "1:1", "1:0"),
+                        OnePeer.batch("1:1", "1:2", "a", "b", "c", "d"),
+                        OnePeer.batch("1:5", "2:0"),
+                        OnePeer.batch("2:0", "2:1", "e"),
+                        OnePeer.batch("2:1", "2:2", "f", "g"))));
+        peer.appliedUpTo("2:3", new PeerEntry(PeerId.of(1), Zxid.of(2, 3), OnePeer.boot(1), 0))
+                .round(1);
+        assertThat(peer.peer.status().ready()).isTrue();
+        peer.linkDown(3).round(1);
+    }
+
+    @Test
+    void localReadWaitsUntilThePeerIsFirstReady() {
+        peer.peer.barrierAt(new OnePeer.Named("a", Long.MAX_VALUE), Zxid.NONE);
+        peer.peer.barrierAt(new OnePeer.Named("brief", peer.now() + 30 * OnePeer.MS), Zxid.NONE);
+        peer.round(40);
+        assertThat(peer.barriers).containsExactly("brief failed DEADLINE CATCHING_UP");
+
+        serveAndLoseLeader();
+
+        assertThat(peer.barriers).containsExactly("brief failed DEADLINE CATCHING_UP", "a reached 0:0");
+    }
+
     @Test
     void readAtGivenZxidNeedsNoLeader() {
+        serveAndLoseLeader();
         peer.peer.barrierAt(new OnePeer.Named("a", Long.MAX_VALUE), Zxid.of(7, 7));
         assertThat(peer.barriers).containsExactly("a reached 7:7");
         assertThat(peer.peer.status().reads()).isOne();
@@ -239,6 +274,7 @@ class ReadBarriersTest {
 
     @Test
     void forgetsCompletedRead() {
+        serveAndLoseLeader();
         ReadRequest local = new OnePeer.Named("a", peer.now() + 30 * OnePeer.MS);
         peer.peer.barrierAt(local, Zxid.NONE);
         peer.peer.barriersDone(List.of(local));

@@ -115,7 +115,7 @@ class RequestExceptionsTest {
                                     cause, phase, Duration.ofMillis(50), PeerStatuses.looking(), stoppedBy),
                             cause == Outcome.Cause.DEADLINE ? DeadlinePassedException.class : NodeClosedException.class,
                             switch (phase) {
-                                case WAITING -> "queued at peer 1";
+                                case WAITING, CATCHING_UP -> "queued at peer 1";
                                 case ASKED -> "asked by peer 1";
                                 case WAITING_FOR_APPLY -> "waiting for the state machine of peer 1";
                             },

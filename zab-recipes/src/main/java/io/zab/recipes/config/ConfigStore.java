@@ -22,7 +22,7 @@ public interface ConfigStore {
     /** Reads a key. */
     CompletableFuture<Optional<Entry>> get(String key);
 
-    /** Reads a key from this node's state, which may be stale. It works without a quorum. */
+    /** Reads a key from this node's state, which may be stale. Once the node has caught up after its start, it needs no quorum. */
     CompletableFuture<Optional<Entry>> getLocal(String key);
 
     /**

@@ -12,7 +12,12 @@ public interface JobControl {
     /** Reads the job's status linearizably; empty if the cluster knows no job with this name. */
     CompletableFuture<Optional<JobStatus>> status();
 
-    /** Like {@link #status()}, but returns this node's copy at once. It needs no quorum and may be stale. */
+    /**
+     * Like {@link #status()}, but returns this node's copy at once. It needs no quorum and may be stale. A node that has not
+     * caught up since its start has no copy, so it waits for {@link #status()}.
+     *
+     * @throws NotAppliedException if that wait fails
+     */
     Optional<JobStatus> localStatus();
 
     /**

@@ -31,6 +31,9 @@ public final class KvRoutes implements RouteTable {
             new Route("GET", "/dump", Need.READ, this::dump),
             new Route("GET", "/entries", Need.READ, (request, threads) -> entries(request)));
 
+    /** Whether a local read has found the node ready. Later ones need not wait for the apply thread. */
+    private volatile boolean caughtUp;
+
     public KvRoutes(ZabNode node, KvStore store, KvLimit limit) {
         this.limit = limit;
         this.node = node;
@@ -95,9 +98,13 @@ public final class KvRoutes implements RouteTable {
      */
     private CompletableFuture<KvState> state(Request request) {
         Duration timeout = request.timeout();
-        return request.local() && node.admin().suspendedReason() == null
-                ? CompletableFuture.completedFuture(store.state())
-                : node.read(store::state, timeout);
+        if (!request.local() || node.admin().suspendedReason() != null) {
+            return node.read(store::state, timeout);
+        }
+        if (!caughtUp && node.status().ready()) {
+            caughtUp = true;
+        }
+        return caughtUp ? CompletableFuture.completedFuture(store.state()) : node.readLocal(store::state, timeout);
     }
 
     private static Map<String, ?> summary(KvState state) {

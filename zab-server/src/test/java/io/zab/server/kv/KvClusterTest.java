@@ -33,23 +33,27 @@ class KvClusterTest {
     @BeforeEach
     void startThree() throws Exception {
         for (int id = 1; id <= 3; id++) {
-            KvStore store = new KvStore();
-            ZabNode node = ZabNode.builder()
-                    .id(id)
-                    .peers("1=a:1,2=b:1,3=c:1")
-                    .storage(Storage.inMemory())
-                    .transport(network.transport(id))
-                    .stateMachine(store)
-                    .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
-                    .start();
-            HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            server.serve(StoreRoutes.of(node, store));
-            nodes.add(node);
-            servers.add(server);
+            start(id, network);
         }
         for (ZabNode node : nodes) {
             node.awaitReady(TIMEOUT);
         }
+    }
+
+    private void start(int id, InMemoryNetwork links) throws Exception {
+        KvStore store = new KvStore();
+        ZabNode node = ZabNode.builder()
+                .id(id)
+                .peers("1=a:1,2=b:1,3=c:1")
+                .storage(Storage.inMemory())
+                .transport(links.transport(id))
+                .stateMachine(store)
+                .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
+                .start();
+        HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        server.serve(StoreRoutes.of(node, store));
+        nodes.add(node);
+        servers.add(server);
     }
 
     @AfterEach
@@ -134,6 +138,17 @@ class KvClusterTest {
 
         network.heal();
         assertThat(client.get(server(3), "/kv/a", TIMEOUT).text()).isIn("after", "\0");
+    }
+
+    @Test
+    void nodeThatHasNeverCaughtUpTimesOutLocalReads() throws Exception {
+        start(1, new InMemoryNetwork());
+
+        for (String path : List.of("/kv/a", "/dump", "/entries")) {
+            assertThat(client.get(server(4), path + "?local=true&timeout=50", TIMEOUT)
+                            .status())
+                    .isEqualTo(504);
+        }
     }
 
     @Test

@@ -23,9 +23,12 @@ record NodeKeyReads(RecipeProcess process, ConfigState config) implements KeyRea
 
     @Override
     public <T> CompletableFuture<T> getLocal(String key, Function<ConfigView, T> reader) {
-        return process.host().isSuspended()
-                ? ZabFuture.failed(RecipeProcess.suspendedException())
-                : ZabFuture.completed(reader.apply(process.callLocked(config::view)));
+        if (process.host().isSuspended()) {
+            return ZabFuture.failed(RecipeProcess.suspendedException());
+        }
+        return process.host().hasCaughtUp()
+                ? ZabFuture.completed(reader.apply(process.callLocked(config::view)))
+                : read(new Query.Versions(key, 1), reader);
     }
 
     @Override

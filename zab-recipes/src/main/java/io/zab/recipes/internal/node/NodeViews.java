@@ -110,6 +110,11 @@ final class NodeViews implements Views {
     }
 
     @Override
+    public @Nullable Answer known(Query query) {
+        return node.process().host().hasCaughtUp() ? recent(query, Duration.ZERO) : null;
+    }
+
+    @Override
     public Answer followed(Query.Named query) {
         return answer(query);
     }

@@ -295,6 +295,12 @@ public final class RecipeMount extends RecipeThreads
     }
 
     @Override
+    public boolean hasCaughtUp() {
+        MountHost started = host;
+        return started != null && started.hasCaughtUp();
+    }
+
+    @Override
     public boolean isSuspended() {
         MountHost started = host;
         return started != null && started.isSuspended();

@@ -130,6 +130,11 @@ public interface RecipeHost extends Platform {
         return cause == LossCause.LAG ? "this node lagged behind the log" : "this node had no quorum";
     }
 
+    /** See {@link MountHost#hasCaughtUp}. Only a node has a state that can be behind. Any thread. */
+    default boolean hasCaughtUp() {
+        return true;
+    }
+
     /** See {@link MountHost#isSuspended}. */
     default boolean isSuspended() {
         return false;

@@ -65,6 +65,10 @@ public interface Views {
      */
     Answer recent(Query query, Duration ageMax);
 
+    /** Like {@link #recent}, but null if a node has not caught up since its start, or a client has had no answer. */
+    @Nullable
+    Answer known(Query query);
+
     /** Like {@link #recent}, but never waits. */
     default Answer last(Query query, Duration ageMax) {
         return recent(query, ageMax);

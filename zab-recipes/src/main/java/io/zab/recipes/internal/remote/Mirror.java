@@ -221,6 +221,13 @@ final class Mirror implements Views {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A server's empty answer equals NONE, but is another instance.
+    public @Nullable Answer known(Query query) {
+        Answer answer = recent(query, Duration.ZERO);
+        return answer == Answer.NONE ? null : answer;
+    }
+
+    @Override
     public Answer last(Query query, Duration ageMax) {
         return recent.last(query, ageMax);
     }

@@ -12,11 +12,11 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.JobCommand.Action;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.BlockingCalls;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -48,7 +48,15 @@ public class ControlHandle implements JobControl {
 
     @Override
     public Optional<JobStatus> localStatus() {
-        return statusIn(process.views().recent(new Query.JobInfo(name), Duration.ZERO));
+        Answer known = process.views().known(new Query.JobInfo(name));
+        return known == null ? BlockingCalls.join(status()) : statusIn(known);
+    }
+
+    /** Like {@link #localStatus}, for meters: it is empty where that method would wait for a quorum. */
+    public static Optional<JobStatus> knownStatus(JobControl job) {
+        ControlHandle handle = (ControlHandle) job;
+        return Optional.ofNullable(handle.process.views().known(new Query.JobInfo(handle.name)))
+                .flatMap(handle::statusIn);
     }
 
     private Optional<JobStatus> statusIn(Answer answer) {
