@@ -149,6 +149,14 @@ abstract class ClientCommand extends Command {
                 requireRepeatable(!write);
                 return null;
             }
+            if (answer.isForeign()) {
+                forbidden = true;
+                failures.add(server + " answered with status " + answer.status() + ", but not like a zab node."
+                        + " Give --server the address of a node's --http");
+                // A write that something has accepted is never sent again.
+                requireRepeatable(!write || answer.status() >= 300);
+                return null;
+            }
             if (answer.status() == 401) {
                 forbidden = true;
                 failures.add(server + ": " + answer.error() + ". " + ClientOptions.TOKEN_SOURCES);

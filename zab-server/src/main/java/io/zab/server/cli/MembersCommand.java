@@ -57,12 +57,6 @@ final class MembersCommand extends LeaderCommand {
         Answer answer = changes
                 ? send(change)
                 : readOnce((http, server, timeout) -> http.get(server, MembersRoute.PATH, timeout));
-        if (answer.status() == 404) {
-            throw new CommandFailed(
-                    ExitStatus.FAILED,
-                    "The node runs a version without observers and voter changes. Upgrade every node, and start it"
-                            + " with --dynamic");
-        }
         if (answer.status() == 409) {
             throw new CommandFailed(ExitStatus.FAILED, OptionNames.translate(answer.error()));
         }

@@ -97,7 +97,10 @@ final class HttpCall implements Response.Listener {
         }
         Response response = result.getResponse();
         String etag = response.getHeaders().get(HttpHeader.ETAG);
-        answer.complete(
-                new Answer(response.getStatus(), etag == null ? null : etag.replace("\"", ""), body.toByteArray()));
+        answer.complete(new Answer(
+                result.getRequest().getPath(),
+                response.getStatus(),
+                etag == null ? null : etag.replace("\"", ""),
+                body.toByteArray()));
     }
 }

@@ -58,11 +58,17 @@ public final class NodeClient {
     /**
      * An HTTP response.
      *
+     * @param path the path of the request
      * @param status the status code
      * @param etag the {@code ETag} header without quotes, or null
      * @param body the raw body
      */
-    public record Answer(int status, @Nullable String etag, byte[] body) {
+    public record Answer(String path, int status, @Nullable String etag, byte[] body) {
+        /** Returns whether another program than a node has answered. It knows only the routes that the commands use. */
+        public boolean isForeign() {
+            return Replies.isForeign(this);
+        }
+
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }

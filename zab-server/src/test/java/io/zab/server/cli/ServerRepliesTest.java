@@ -64,7 +64,7 @@ class ServerRepliesTest {
     void serversSentenceKeepsTheEscapesOfItsQuotes() throws Exception {
         String summary = "mount \"a\\\\b\" differs";
 
-        assertThat(run(0, "status", 200, Map.of("pendingUpgrade", List.of(summary + "\n")))
+        assertThat(run(0, "status", 200, Map.of("lastZxid", "1:1", "pendingUpgrade", List.of(summary + "\n")))
                         .out())
                 .contains(summary + "\\n");
     }

@@ -31,7 +31,8 @@ final class RecipeRequests {
         try {
             return client.send(node.http(), method, path, body.getBytes(StandardCharsets.UTF_8), TIMEOUT);
         } catch (IOException e) {
-            return new Answer(e instanceof NodeClient.NotConnectedException ? NOT_SENT : NO_ANSWER, null, new byte[0]);
+            return new Answer(
+                    "", e instanceof NodeClient.NotConnectedException ? NOT_SENT : NO_ANSWER, null, new byte[0]);
         }
     }
 }
