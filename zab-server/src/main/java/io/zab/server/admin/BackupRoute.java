@@ -3,7 +3,6 @@ package io.zab.server.admin;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.embedded.internal.admin.ClusterOperations;
-import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -54,13 +53,10 @@ public final class BackupRoute implements RouteTable {
 
     @Override
     public List<Route> table() {
-        return List.of(new Route("POST", PATH, Need.ADMIN, this::backup));
+        return List.of(Route.admin(PATH, List.of("timeout"), this::backup));
     }
 
     private CompletableFuture<Response> backup(Request request, Executor threads) {
-        if (request.query().keySet().stream().anyMatch(name -> !name.equals("timeout") && !name.isEmpty())) {
-            return refuse(400, "The only parameter is timeout. The backup is the body of the response");
-        }
         Duration timeout;
         try {
             timeout = request.timeout();

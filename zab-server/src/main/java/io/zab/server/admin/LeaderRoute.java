@@ -7,7 +7,6 @@ import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.admin.ClusterOperations;
 import io.zab.recipes.internal.node.console.Audit;
-import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -35,7 +34,7 @@ public final class LeaderRoute implements RouteTable {
 
     @Override
     public List<Route> table() {
-        return List.of(new Route("POST", PATH, Need.ADMIN, (request, threads) -> post(request)));
+        return List.of(Route.admin(PATH, List.of("to", "timeout"), (request, threads) -> post(request)));
     }
 
     private CompletableFuture<Response> post(Request request) {
@@ -50,11 +49,6 @@ public final class LeaderRoute implements RouteTable {
     }
 
     private static @Nullable PeerId target(Request request) {
-        if (!List.of("", "to", "timeout").containsAll(request.query().keySet())
-                || request.repeatsParameter()
-                || request.body().length > 0) {
-            throw new IllegalArgumentException("This route takes to and timeout, once each, as in ?to=2, and no body");
-        }
         String to = request.query().get("to");
         return to == null ? null : parseTarget("to", to);
     }

@@ -16,8 +16,6 @@ import io.zab.server.http.Response;
 import io.zab.server.http.Route;
 import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -59,7 +57,7 @@ public final class MembersRoute implements RouteTable {
                         PATH,
                         Need.READ_OR_ADMIN,
                         (request, threads) -> CompletableFuture.completedFuture(list(request))),
-                new Route("POST", PATH, Need.ADMIN, (request, threads) -> change(request)));
+                Route.admin(PATH, PARAMETERS, (request, threads) -> change(request)));
     }
 
     private Response list(Request request) {
@@ -87,30 +85,16 @@ public final class MembersRoute implements RouteTable {
 
     private static VoterChange parse(Request request) {
         Map<String, String> query = request.query();
-        for (String name : query.keySet()) {
-            if (!name.isEmpty() && !PARAMETERS.contains(name)) {
-                throw new IllegalArgumentException(
-                        "Unknown parameter \"" + name + "\"; this route has " + String.join(", ", PARAMETERS));
-            }
-        }
-        if (request.repeatsParameter()) {
-            throw new IllegalArgumentException("A parameter is repeated; list several ids with commas, as in add=4,5");
-        }
-        if (request.body().length > 0 || !query.containsKey("add") && !query.containsKey("remove")) {
-            throw new IllegalArgumentException("Name the change in the query, as in ?add=4,5&remove=1, without a body");
+        if (!query.containsKey("add") && !query.containsKey("remove")) {
+            throw new IllegalArgumentException("Name the change in the query, as in ?add=4,5&remove=1");
         }
         VoterChange change = VoterChange.create().add(ids(query, "add")).remove(ids(query, "remove"));
-        String updated = query.getOrDefault("settingsUpdated", "false");
-        return switch (updated) {
-            case "true" -> change.settingsUpdated();
-            case "false" -> change;
-            default -> throw new IllegalArgumentException("settingsUpdated is \"" + updated + "\"; use true or false");
-        };
+        return request.flag("settingsUpdated") ? change.settingsUpdated() : change;
     }
 
     private static int[] ids(Map<String, String> query, String parameter) {
-        String encoded = query.get(parameter);
-        return encoded == null ? new int[0] : parseIds(parameter, URLDecoder.decode(encoded, StandardCharsets.UTF_8));
+        String text = query.get(parameter);
+        return text == null ? new int[0] : parseIds(parameter, text);
     }
 
     /**

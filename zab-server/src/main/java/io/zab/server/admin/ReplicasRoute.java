@@ -7,7 +7,6 @@ import io.zab.ZabNode;
 import io.zab.embedded.internal.admin.ClusterOperations;
 import io.zab.embedded.internal.admin.ClusterOperations.Compared;
 import io.zab.recipes.internal.node.console.Audit;
-import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -35,14 +34,16 @@ public final class ReplicasRoute implements RouteTable {
     @Override
     public List<Route> table() {
         return List.of(
-                new Route(
-                        "POST",
+                Route.admin(
                         COMPARE,
-                        Need.ADMIN,
+                        List.of("timeout"),
                         (request, threads) ->
                                 respond(() -> new ClusterOperations(node, request.actor()).compare(request.timeout()))),
-                new Route("POST", SNAPSHOT, Need.ADMIN, (request, threads) -> snapshot(request)),
-                new Route("POST", REPAIR, Need.ADMIN, (request, threads) -> respond(() -> repair(request))));
+                Route.admin(SNAPSHOT, List.of("timeout"), (request, threads) -> snapshot(request)),
+                Route.admin(
+                        REPAIR,
+                        List.of("node", "from", "force", "timeout"),
+                        (request, threads) -> respond(() -> repair(request))));
     }
 
     private CompletableFuture<Response> snapshot(Request request) {
@@ -58,15 +59,11 @@ public final class ReplicasRoute implements RouteTable {
     }
 
     private CompletableFuture<Compared> repair(Request request) {
-        boolean force = "true".equals(request.query().get("force"));
         return new ClusterOperations(node, request.actor())
-                .repair(id(request, "node"), id(request, "from"), force, request.timeout());
+                .repair(id(request, "node"), id(request, "from"), request.flag("force"), request.timeout());
     }
 
     private static PeerId id(Request request, String name) {
-        if (request.repeatsParameter()) {
-            throw new IllegalArgumentException("Give each parameter once, as in ?node=3&from=1");
-        }
         return LeaderRoute.parseTarget(name, request.query().getOrDefault(name, ""));
     }
 

@@ -2,7 +2,6 @@ package io.zab.server.admin;
 
 import io.zab.ZabNode;
 import io.zab.embedded.internal.admin.ClusterOperations;
-import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -23,7 +22,7 @@ public final class UpgradeRoute implements RouteTable {
 
     @Override
     public List<Route> table() {
-        return List.of(new Route("POST", FINISH, Need.ADMIN, (request, threads) -> finish(request)));
+        return List.of(Route.admin(FINISH, List.of("timeout"), (request, threads) -> finish(request)));
     }
 
     private CompletableFuture<Response> finish(Request request) {

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -30,6 +31,7 @@ final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final byte[] NO_BODY = {};
     private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
+    private static final List<String> UNSUPPORTED_IN_WRITES = List.of("Content-Range", "If-Unmodified-Since");
 
     /** What a body of unknown length holds at a time: a line of {@code /entries}, or a queue message as JSON. */
     private static final long STREAM_BYTES = 2 << 20;
@@ -70,12 +72,10 @@ final class Exchange {
         this.threads = request.getComponents().getExecutor();
         this.headersOnly = request.getMethod().equals("HEAD");
         HttpFields headers = request.getHeaders();
-        String query = request.getHttpURI().getQuery();
         this.head = new Request(
                 headersOnly ? "GET" : request.getMethod(),
                 OpaquePaths.reveal(request.getHttpURI().getPath()),
-                Request.parseQuery(query == null ? null : OpaquePaths.reveal(query)),
-                query,
+                Map.of(),
                 name -> joined(headers.getValuesList(name)),
                 NO_BODY,
                 Duration.ZERO,
@@ -114,13 +114,19 @@ final class Exchange {
             head = headers.withToken(decision.token());
             limit.onAuthenticated(endPoint);
         }
+        try {
+            String query = request.getHttpURI().getQuery();
+            head = query == null ? head : head.withQuery(OpaquePaths.reveal(query));
+            if (!isRead()) {
+                Inputs.requireNoHeaders(head, UNSUPPORTED_IN_WRITES, ". Send the whole request without it");
+            }
+        } catch (IllegalArgumentException e) {
+            return refuse(400, String.valueOf(e.getMessage()));
+        }
         return answer(head);
     }
 
     private CompletableFuture<Response> answer(Request headers) {
-        if (headers.method().equals("PUT") && headers.header("Content-Range") != null) {
-            return refuse(400, "PUT does not support Content-Range; send the whole value without that header");
-        }
         if (exchanges.isOverloadedFor(headers.path())) {
             return refuse(503, "Too many requests are waiting at this node. Retry, or use another node");
         }

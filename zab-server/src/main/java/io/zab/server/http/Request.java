@@ -1,12 +1,11 @@
 package io.zab.server.http;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import org.eclipse.jetty.util.MultiMap;
+import org.eclipse.jetty.util.UrlEncoded;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request, independent of the server implementation. Immutable. */
@@ -17,7 +16,6 @@ public final class Request {
     private final String method;
     private final String path;
     private final Map<String, String> query;
-    private final @Nullable String rawQuery;
     private final Function<String, @Nullable String> headers;
     private final byte[] body;
     private final Duration waited;
@@ -38,7 +36,6 @@ public final class Request {
                 method,
                 path,
                 query,
-                null,
                 name -> name.equalsIgnoreCase("If-Match")
                         ? ifMatch
                         : name.equalsIgnoreCase("If-None-Match") ? ifNoneMatch : null,
@@ -51,7 +48,6 @@ public final class Request {
             String method,
             String path,
             Map<String, String> query,
-            @Nullable String rawQuery,
             Function<String, @Nullable String> headers,
             byte[] body,
             Duration waited,
@@ -59,7 +55,6 @@ public final class Request {
         this.method = method;
         this.path = path;
         this.query = query;
-        this.rawQuery = rawQuery;
         this.headers = headers;
         this.body = body;
         this.waited = waited;
@@ -68,7 +63,34 @@ public final class Request {
 
     /** Returns a copy with a body, for a request that has waited for memory. */
     Request with(byte[] newBody, Duration newWaited) {
-        return new Request(method, path, query, rawQuery, headers, newBody, newWaited, client);
+        return new Request(method, path, query, headers, newBody, newWaited, client);
+    }
+
+    /**
+     * Returns a copy with the parameters of a query, which is decoded as a form. In a read, the last of a repeated name
+     * wins.
+     *
+     * @throws IllegalArgumentException if the query is malformed, or a write repeats a name
+     */
+    Request withQuery(String encoded) {
+        // Jetty has replaced raw bytes that are not UTF-8, so two keys could look alike.
+        if (encoded.indexOf('\uFFFD') >= 0) {
+            throw new IllegalArgumentException("The query has raw bytes that are not UTF-8. Percent-encode it");
+        }
+        MultiMap<String> form = new MultiMap<>();
+        try {
+            UrlEncoded.decodeUtf8To(encoded, 0, encoded.length(), form::add, false, false, false);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("The query is not percent-encoded UTF-8: " + encoded, e);
+        }
+        Map<String, String> parameters = new LinkedHashMap<>();
+        form.forEach((name, values) -> {
+            if (values.size() > 1 && !name.isEmpty() && !method.equals("GET")) {
+                throw new IllegalArgumentException("The parameter \"" + name + "\" is repeated. Give it only once");
+            }
+            parameters.put(name, values.get(values.size() - 1));
+        });
+        return new Request(method, path, parameters, headers, body, waited, client);
     }
 
     /** Returns a copy whose client has proved to have this token. */
@@ -77,7 +99,6 @@ public final class Request {
                 method,
                 path,
                 query,
-                rawQuery,
                 headers,
                 body,
                 waited,
@@ -124,18 +145,9 @@ public final class Request {
         return path;
     }
 
-    /** Returns the raw query parameters. The last of a repeated name wins. */
+    /** Returns the decoded query parameters. */
     public Map<String, String> query() {
         return query;
-    }
-
-    /** Returns whether {@link #query()} has dropped a value, because its name occurs again. */
-    public boolean repeatsParameter() {
-        List<String> names = Stream.of(rawQuery == null ? new String[0] : rawQuery.split("&", -1))
-                .filter(parameter -> !parameter.isEmpty())
-                .map(parameter -> parameter.split("=", 2)[0])
-                .toList();
-        return new HashSet<>(names).size() < names.size();
     }
 
     /** Returns a header, or null. The name is case-insensitive, and repeated headers are joined with commas. */
@@ -156,24 +168,23 @@ public final class Request {
         return body;
     }
 
-    static Map<String, String> parseQuery(@Nullable String query) {
-        Map<String, String> parameters = new LinkedHashMap<>();
-        for (String parameter : query == null ? new String[0] : query.split("&", -1)) {
-            int equals = parameter.indexOf('=');
-            parameters.put(
-                    equals < 0 ? parameter : parameter.substring(0, equals),
-                    equals < 0 ? "" : parameter.substring(equals + 1));
-        }
-        return parameters;
-    }
-
     /** Returns whether the request asks for a local read. */
     public boolean local() {
-        String local = query.getOrDefault("local", "false");
-        if (!local.equals("true") && !local.equals("false")) {
-            throw new IllegalArgumentException("local is \"" + local + "\"; use local=true or local=false");
+        return flag("local");
+    }
+
+    /**
+     * Returns a parameter that is false by default.
+     *
+     * @throws IllegalArgumentException if it is neither true nor false
+     */
+    public boolean flag(String name) {
+        String value = query.getOrDefault(name, "false");
+        if (!value.equals("true") && !value.equals("false")) {
+            throw new IllegalArgumentException(
+                    name + " is \"" + value + "\"; use " + name + "=true or " + name + "=false");
         }
-        return local.equals("true");
+        return value.equals("true");
     }
 
     /**

@@ -15,6 +15,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record Route(
         String method, String path, Need need, BiFunction<Request, Executor, CompletableFuture<Response>> handler) {
+    /** Returns a {@code POST} route for administrators, which rejects every input but these parameters. */
+    public static Route admin(
+            String path, List<String> parameters, BiFunction<Request, Executor, CompletableFuture<Response>> handler) {
+        return new Route("POST", path, Need.ADMIN, (request, threads) -> {
+            try {
+                Inputs.requireOnly(request, parameters, "");
+                Inputs.requireNoTags(request, ". Remove it");
+                Inputs.requireNoBody(request);
+            } catch (IllegalArgumentException e) {
+                return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
+            }
+            return handler.apply(request, threads);
+        });
+    }
+
     public boolean matches(String requested) {
         return variables(path, requested) != null;
     }

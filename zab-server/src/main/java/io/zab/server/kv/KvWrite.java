@@ -3,10 +3,12 @@ package io.zab.server.kv;
 import io.zab.Applied;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.server.http.Inputs;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -33,9 +35,13 @@ final class KvWrite {
     /**
      * Parses the request.
      *
-     * @throws IllegalArgumentException if its conditions or its timeout are invalid
+     * @throws IllegalArgumentException if it has an invalid or unsupported input
      */
     KvWrite(ZabNode node, KvStore store, String key, Request request, Executor threads) {
+        Inputs.requireOnly(request, List.of("timeout"), ". Its conditions are the headers If-Match and If-None-Match");
+        if (request.method().equals("DELETE")) {
+            Inputs.requireNoBody(request);
+        }
         this.node = node;
         this.store = store;
         this.key = key;

@@ -3,6 +3,7 @@ package io.zab.server.recipes;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.node.console.Operations;
 import io.zab.recipes.internal.node.console.StateReader;
+import io.zab.server.http.Inputs;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
@@ -27,6 +28,7 @@ final class Call {
     private final Duration timeout;
     private final long deadline;
     private final Set<String> known = new LinkedHashSet<>(List.of("timeout"));
+    private boolean usesBody;
 
     /** Creates a call. {@code variables} are the percent-encoded variable parts of the path. */
     Call(Request request, List<String> variables, Executor threads) {
@@ -50,8 +52,8 @@ final class Call {
     /** Returns a text parameter; empty if it is absent. */
     String text(String parameter) {
         known.add(parameter);
-        String encoded = request.query().getOrDefault(parameter, "");
-        return encoded.isEmpty() ? "" : Keys.decode("value of " + parameter, encoded);
+        String text = request.query().getOrDefault(parameter, "");
+        return text.isEmpty() ? "" : Keys.checked("value of " + parameter, text);
     }
 
     /** Returns a numeric parameter, or {@code absent}, which may be out of range. */
@@ -70,7 +72,8 @@ final class Call {
     Instant instant(String parameter) {
         String text = text(parameter);
         try {
-            return request.query().containsKey(parameter) ? Instant.parse(text) : null;
+            // A time has no space, so one stands for the unencoded sign of an offset.
+            return request.query().containsKey(parameter) ? Instant.parse(text.replace(' ', '+')) : null;
         } catch (DateTimeParseException e) {
             throw new Rejection(400, parameter + " is \"" + text + "\"; use a time such as 2030-01-31T09:00:00Z");
         }
@@ -88,18 +91,20 @@ final class Call {
         throw new Rejection(400, what + " is \"" + text + "\"; use a whole number from " + min + " to " + max);
     }
 
-    /** Rejects parameters that the route did not ask for, so that a misspelled condition is not ignored. */
-    void requireKnownParameters() {
-        for (String parameter : request.query().keySet()) {
-            if (!parameter.isEmpty() && !known.contains(parameter)) {
-                throw new Rejection(
-                        400, "Unknown parameter \"" + parameter + "\"; this route has " + String.join(", ", known));
+    /** Rejects what the route's parser did not ask for, so that no condition is ignored. */
+    void requireKnownInputs() {
+        Inputs.requireOnly(request, known, "");
+        if (!request.method().equals("GET")) {
+            Inputs.requireNoTags(request, ". It has only the parameters " + String.join(", ", known));
+            if (!usesBody) {
+                Inputs.requireNoBody(request);
             }
         }
     }
 
     /** Returns the body. The server has checked its length against {@link RecipeRoutes#bodyBytesMax}. */
     byte[] body() {
+        usesBody = true;
         return request.body();
     }
 

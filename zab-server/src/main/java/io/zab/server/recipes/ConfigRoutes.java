@@ -59,7 +59,8 @@ final class ConfigRoutes {
     private Action put(Call call) {
         String key = call.name(0, "key");
         long seen = condition(call);
-        return () -> call.inTime(call.operations(zab).put(key, seen, call.body()))
+        byte[] value = call.body();
+        return () -> call.inTime(call.operations(zab).put(key, seen, value))
                 .thenApply(written -> written.warning() == null
                         ? Call.ok("revision", Json.large(written.revision()))
                         : Call.ok("revision", Json.large(written.revision()), "warning", written.warning()));

@@ -94,10 +94,10 @@ final class ConsoleRoutes {
         String name = call.text("name");
         long seen = call.number("seen", Operations.ABSENT, 0, Long.MAX_VALUE);
         long to = call.number("to", Operations.ABSENT, 1, Long.MAX_VALUE);
-        boolean filters = action == OperatorAction.REDRIVE_ALL || action == OperatorAction.DISCARD_ALL;
-        String filter = filters ? call.text("filter") : "";
-        String value = new String(call.body(), StandardCharsets.UTF_8);
-        if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), call.body())) {
+        String filter = action.takes("filter") ? call.text("filter") : "";
+        byte[] body = action.takes("value") ? call.body() : new byte[0];
+        String value = new String(body, StandardCharsets.UTF_8);
+        if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), body)) {
             throw new Rejection(400, "The body is not UTF-8. Write a binary value with PUT /config/keys/{key}");
         }
         return () -> call.inTime(call.operations(zab).perform(action, name, seen, to, value, filter))

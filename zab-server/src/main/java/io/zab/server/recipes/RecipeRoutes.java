@@ -125,7 +125,7 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
             Call call =
                     new Call(request, Objects.requireNonNull(Route.variables(route.path(), request.path())), threads);
             RecipeRoute.Action action = route.parser().apply(call);
-            call.requireKnownParameters();
+            call.requireKnownInputs();
             CompletableFuture<Response> reply =
                     route.needsQuorum() ? confirmQuorum(call).thenCompose(confirmed -> action.run()) : action.run();
             return reply.exceptionally(thrown -> failure(thrown, write, request.token()));

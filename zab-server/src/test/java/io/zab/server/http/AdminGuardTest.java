@@ -24,7 +24,6 @@ class AdminGuardTest {
                 "POST",
                 path,
                 Map.of(),
-                null,
                 headers::get,
                 new byte[0],
                 Duration.ZERO,

@@ -34,7 +34,7 @@ class BrowserGuardTest {
         headers.put("User-Agent", agent);
         headers.put("Accept-Language", language);
         Request.Client client = new Request.Client("client", true, false, null);
-        Request request = new Request("PUT", "/kv/a", Map.of(), null, headers::get, new byte[0], Duration.ZERO, client);
+        Request request = new Request("PUT", "/kv/a", Map.of(), headers::get, new byte[0], Duration.ZERO, client);
 
         assertThat(BrowserGuard.check(request, Need.WRITE) == null).isEqualTo(admitted);
         assertThat(BrowserGuard.check(request.withToken(new Gate.Token("0", true, true, false)), Need.WRITE))

@@ -27,7 +27,7 @@ class LocalGateTest {
 
     private boolean admits(String method, String path, boolean fromLoopback, Map<String, String> headers) {
         Request.Client client = new Request.Client("client", fromLoopback, false, null);
-        Request request = new Request(method, path, Map.of(), null, headers::get, new byte[0], Duration.ZERO, client);
+        Request request = new Request(method, path, Map.of(), headers::get, new byte[0], Duration.ZERO, client);
         Gate gate = new LocalGate(LocalGate.MONITORING::contains, "");
         return gate.check(request, table).rejection() == null;
     }

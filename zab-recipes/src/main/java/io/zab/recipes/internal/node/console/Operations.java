@@ -71,6 +71,10 @@ public final class Operations {
         if (action != OperatorAction.BUDGET) {
             Checks.require(Checks.name("name", name));
         }
+        refuseUnused(action, "seen", seen != ABSENT);
+        refuseUnused(action, "to", to != ABSENT);
+        refuseUnused(action, "value", value != null && !value.isEmpty());
+        refuseUnused(action, "filter", !filter.isEmpty());
         return switch (action) {
             case BUDGET, QUOTA ->
                 setLimit(action, name, Objects.toString(value, "").strip());
@@ -94,6 +98,13 @@ public final class Operations {
             case SET -> setText(name, required(seen, "the key's revision, or 0 for a new key"), value);
             case ROLLBACK -> rollback(name, required(seen, "the key's revision, or 0 for a deleted key"), to);
         };
+    }
+
+    private static void refuseUnused(OperatorAction action, String parameter, boolean given) {
+        check(
+                !given || action.takes(parameter),
+                RefusedException.INVALID,
+                "The action " + action + " does not take \"" + parameter + "\". Remove that parameter");
     }
 
     /** The name ":" selects the empty namespace, so that a forgotten name is an error. */

@@ -32,6 +32,18 @@ public enum OperatorAction {
                         "There is no action " + Checks.quote(name) + ". Use one of " + List.of(values())));
     }
 
+    /** Returns whether this action uses {@code seen}, {@code to}, {@code value} or {@code filter}. */
+    public boolean takes(String parameter) {
+        return switch (this) {
+            case TRIGGER, PAUSE, RESUME, REMOVE -> false;
+            case END, RELEASE, REDRIVE, DISCARD, RETRY -> parameter.equals("seen");
+            case REDRIVE_ALL, DISCARD_ALL -> List.of("seen", "filter").contains(parameter);
+            case SET -> List.of("seen", "value").contains(parameter);
+            case ROLLBACK -> List.of("seen", "to").contains(parameter);
+            case BUDGET, QUOTA -> parameter.equals("value");
+        };
+    }
+
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
