@@ -256,7 +256,6 @@ public final class NodeSettings {
         if (dataDir != null) {
             builder.dataDir(dataDir);
         }
-        values.checkHiddenNames(hasData());
         values.textOrEmpty(Key.CLUSTER).ifPresent(builder::cluster);
         values.duration(Key.BOOTSTRAP_WAIT).ifPresent(builder::bootstrapWait);
         if (values.has(Key.HOLD_UPGRADES)) {

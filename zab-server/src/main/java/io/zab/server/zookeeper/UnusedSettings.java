@@ -32,7 +32,7 @@ final class UnusedSettings {
             // These only look like security, or configure a client in the same JVM.
             ignored(
                     "digest\\.enabled|jaasLoginRenew|netty\\.server\\..*|sslQuorumReloadCertFiles|client\\.certReload"
-                            + "|enableEagerACLCheck|sasl\\.client.*|client\\.secure|server\\.(principal|realm)"
+                            + "|test\\..*|enableEagerACLCheck|sasl\\.client.*|client\\.secure|server\\.(principal|realm)"
                             + "|ssl\\.(hostnameVerification|allowReverseDnsLookup|handshakeDetectionTimeoutMillis)"
                             + "|quorum\\.auth\\.(learner|server)\\.(saslL|l)oginContext|metricsProvider\\.(className|httpHost|httpPort)"),
             rule(
@@ -43,7 +43,7 @@ final class UnusedSettings {
             rule("DigestAuthenticationProvider\\.enabled", is("true"), "the digest scheme is always on"),
             rule("DigestAuthenticationProvider\\.digestAlg", is("SHA-?1"), "digests always use SHA-1"),
             // zab needs no Kerberos ticket of its own, and TLS replaces SASL between nodes.
-            ignored("requireKerberosConfig|kerberos\\.(canonicalizeHostNames|minReLoginTimeMs)"
+            ignored("requireKerberosConfig|kerberos\\.(canonicalizeHostNames|minReLoginTimeMs|shutdownTimeoutMs)"
                     + "|quorum\\.auth\\.kerberos\\.servicePrincipal|IPAuthenticationProvider\\.usexforwardedfor"),
             rule("letAnySaslUserDoX", is(""), "a sasl entry of an ACL names one user"),
             rule("ensembleAuthName", is(""), "zab lacks the scheme ensemble"),

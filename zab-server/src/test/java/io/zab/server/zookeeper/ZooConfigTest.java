@@ -498,6 +498,7 @@ class ZooConfigTest {
                 "ssl.crl=false",
                 "DigestAuthenticationProvider.digestAlg=SHA1",
                 "digest.enabled=true",
+                "kerberos.shutdownTimeoutMs=5000",
                 "jaasLoginRenew=3600000"
             })
     void harmlessSettingIsReportedAsIgnored(String line) throws IOException {

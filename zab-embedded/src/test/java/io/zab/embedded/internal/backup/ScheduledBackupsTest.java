@@ -152,10 +152,10 @@ class ScheduledBackupsTest {
     void refusesUnsafeSettings() {
         Properties settings = settings("other/../data/backups");
         settings.put("zab.backup.keep", "0");
-        settings.put("zab.backup.interval", "24");
+        settings.put("zab.backup.interval", "24ms");
         assertThatThrownBy(() -> Zab.start(settings))
                 .hasMessageContainingAll(
-                        "inside the data directory", "zab.backup.keep is 0", "zab.backup.interval is 24");
+                        "inside the data directory", "zab.backup.keep is 0", "zab.backup.interval is 24ms");
 
         settings.remove("zab.backup.dir");
         assertThatThrownBy(() -> Zab.start(settings)).hasMessageContaining("zab.backup.dir is missing");
