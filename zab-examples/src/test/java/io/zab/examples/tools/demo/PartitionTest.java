@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +94,7 @@ class PartitionTest {
         Assumptions.abort("SKIPPED(ip netns): " + e.getMessage());
     }
 
-    private static DemoCluster cluster(Namespaces namespaces, Path directory) {
+    private static DemoCluster cluster(Namespaces namespaces, Path directory) throws IOException {
         String cluster = IntStream.rangeClosed(1, NODES)
                 .mapToObj(id -> id + "=" + namespaces.nodeHost(id) + ":7400")
                 .collect(Collectors.joining(","));
@@ -105,6 +106,9 @@ class PartitionTest {
                         URI.create("http://" + namespaces.clientHost(id) + ":8080"),
                         namespaces.wrapper(id)))
                 .toList();
+        Path settings = Files.write(
+                directory.resolve("zab.properties"), List.of("zab.tls.enabled=false", "zab.http.allow-anonymous=true"));
+        nodes.forEach(node -> node.secureWith(List.of("--config", settings.toString())));
         return new DemoCluster(nodes, new NodeClient());
     }
 
