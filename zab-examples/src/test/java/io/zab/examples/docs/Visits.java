@@ -34,7 +34,6 @@ public class Visits implements TypedStateMachine<Long, Long> {
 
     public static void main(String[] args) throws Exception {
         var builder = ZabNode.builder().id(Integer.parseInt(args[0])).peers(args[1]);
-        builder.preferDynamicMembership(); // lets you add nodes and restore a backup
         var visits = addTo(builder.dataDir(Path.of("visits-" + args[0])));
         try (var transport = NettyTransport.plaintext();
                 var node = builder.transport(transport).start()) {
