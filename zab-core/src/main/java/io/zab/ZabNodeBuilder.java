@@ -134,9 +134,8 @@ public final class ZabNodeBuilder {
      *
      * <p>The guards of {@link ClusterAdmin#change} apply, so a majority of the old voters must run until the change is
      * complete. If they refuse it, the {@linkplain NodeHealth#ready() readiness check} fails with the remedy. A list never
-     * undoes a voter change that was made after its last edit. If it shrinks three or more voters to half or fewer, the
-     * removed nodes fail their readiness check, because the list may just be outdated. They pass it for ten minutes
-     * after a restart, so that a rollout of the full list completes.
+     * undoes a voter change that was made after its last edit. An edit that shrinks three or more voters to half or
+     * fewer is not followed, because the list may be truncated. That node fails its readiness check instead.
      *
      * @return this builder
      */

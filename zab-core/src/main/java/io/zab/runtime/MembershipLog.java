@@ -4,7 +4,7 @@ import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
-import io.zab.runtime.resize.EditPolicy;
+import io.zab.protocol.control.Control;
 import io.zab.runtime.support.NodeLog;
 import io.zab.transport.Endpoint;
 import java.util.HashSet;
@@ -16,14 +16,16 @@ import java.util.stream.Collectors;
 final class MembershipLog {
     private final NodeConfig config;
     private final Endpoint endpoint;
+    private final Control control;
     private final NodeLog log;
     private Set<PeerId> loggedVoters = Set.of();
     /** The listed peers that this process has seen as voters. */
     private final Set<PeerId> onceVoters = new HashSet<>();
 
-    MembershipLog(NodeConfig config, Endpoint endpoint, NodeLog log) {
+    MembershipLog(NodeConfig config, Endpoint endpoint, Control control, NodeLog log) {
         this.config = config;
         this.endpoint = endpoint;
+        this.control = control;
         this.log = log;
     }
 
@@ -72,29 +74,22 @@ final class MembershipLog {
         Set<PeerId> listed = config.addresses().keySet();
         voters.stream().filter(listed::contains).forEach(onceVoters::add);
         // A listening node that does not vote is about to be added or stopped, so its list differs on purpose.
-        if (!listed.equals(voters) && (votes || !listed.contains(config.self()))) {
+        if (!listed.equals(voters) && (votes || !listed.contains(config.self())) && !control.isFollowingEdit(voters)) {
             log.warn("peers(...) lists " + listed + ", but the voters are " + voters + advise(listed, voters), null);
         }
     }
 
-    /** A listed peer that was never seen to vote may be about to, for example after a restore. It stays in the list. */
+    /** A listed peer that was never seen to vote may be about to, or may have been removed before this process started. */
     private String advise(Set<PeerId> listed, Set<PeerId> voters) {
-        Set<PeerId> expected = new TreeSet<>(listed);
-        expected.removeAll(onceVoters);
-        Set<PeerId> wanted = new TreeSet<>(voters);
-        wanted.addAll(expected);
-        if (config.identity().edits() == EditPolicy.FOLLOW && !listed.containsAll(voters)) {
-            return ". If you have just edited it, restart the other listed nodes with it too. Otherwise set it to "
-                    + wanted.stream().map(this::entry).collect(Collectors.joining(","));
+        Set<PeerId> unseen = new TreeSet<>(listed);
+        unseen.removeAll(onceVoters);
+        if (listed.containsAll(voters) && listed.size() == voters.size() + unseen.size()) {
+            return ". If " + unseen
+                    + " are meant to vote, add them with a voter change. Otherwise remove them from the list";
         }
-        String advice = wanted.equals(listed)
-                ? ""
-                : ". Before the next start, set it to "
-                        + wanted.stream().map(this::entry).collect(Collectors.joining(","));
-        return expected.isEmpty()
-                ? advice
-                : advice + ". If " + expected
-                        + " are meant to vote, add them with a voter change. Otherwise remove them from the list";
+        return ". Before the next start, set it to "
+                + voters.stream().sorted().map(this::entry).collect(Collectors.joining(","))
+                + (unseen.isEmpty() ? "" : ". Keep " + unseen + " only if they are about to become voters");
     }
 
     /** Leaves a placeholder for a voter that is not listed and whose address has not been announced. */

@@ -113,6 +113,47 @@ class NodeLogTest {
     }
 
     @Test
+    void voterThatRestartsWithItsOldListAfterAReplacementIsToldToListTheVoters() {
+        try (RuntimeCluster cluster = new RuntimeCluster("replaced", 4)) {
+            String old = "1=a:1,2=b:1,3=c:1";
+            List.of(1, 2, 3).forEach(id -> cluster.start(id, builder -> builder.peers(old)));
+            cluster.start(4);
+            cluster.awaitAllReady();
+            cluster.node(1)
+                    .admin()
+                    .change(VoterChange.create().add(4).remove(3), Duration.ofSeconds(30))
+                    .join();
+            cluster.close(3);
+            cluster.close(1);
+            lines.clear();
+
+            cluster.start(1, builder -> builder.peers(old).followPeers());
+
+            String warning = "WARN [replaced/1] peers(...) lists [1, 2, 3], but the voters are [1, 2, 4]";
+            cluster.await("the advice", () -> lines.stream().anyMatch(line -> line.startsWith(warning)));
+            assertThat(lines)
+                    .filteredOn(line -> line.startsWith(warning))
+                    .allMatch(line -> line.contains("set it to 1=a:1,2=b:1,4="));
+        }
+    }
+
+    @Test
+    void voterThatFollowsItsEditedListAdvisesNoVoterChange() {
+        try (RuntimeCluster cluster = new RuntimeCluster("following", 3)) {
+            cluster.start(1, builder -> builder.followPeers().peers("1=a:7400"));
+            cluster.leader();
+            cluster.close(1);
+            cluster.start(1, ZabNodeBuilder::followPeers);
+            cluster.await("the wait", () -> lines.stream().anyMatch(line -> line.contains("do not run with that list")));
+            cluster.start(2, ZabNodeBuilder::followPeers);
+            cluster.start(3, ZabNodeBuilder::followPeers);
+
+            cluster.await("the change", () -> lines.contains("INFO [following/1] voters=[1, 2, 3]"));
+            assertThat(lines).noneMatch(line -> line.contains("with a voter change"));
+        }
+    }
+
+    @Test
     void unreadyNodeLogsItsReasonAgainOnlyAfterItChanged() {
         try (RuntimeCluster cluster = new RuntimeCluster("waiting", 3)) {
             cluster.start(2);

@@ -321,6 +321,11 @@ public final class Control {
         relay.advance(current, now);
     }
 
+    /** Whether this node is about to request the voter change that its edited peer list asks for, or says why it does not. */
+    public boolean isFollowingEdit(Set<PeerId> voters) {
+        return resizer.isFollowingEdit(voters);
+    }
+
     /** Returns why the peer list or the payload limit makes this node fail its readiness check, with the remedy, or null. Any thread. */
     public @Nullable String settingsProblem() {
         String list = resizer.problem();

@@ -12,8 +12,7 @@ public final class ListHistory {
      *
      * @param settled the last list that asks for no change
      * @param listed the list of the last start, which is an open edit if it differs from {@code settled}
-     * @param voters the voters when the node first started with an open edit. Without one, the voters whose short list
-     *     removed this node, if any
+     * @param voters the voters when the node first started with an open edit
      */
     public record Stored(String settled, String listed, String voters) {}
 
@@ -29,7 +28,6 @@ public final class ListHistory {
     private final String listed;
     private State state = State.SETTLED;
     private String votersAtEdit = "";
-    private @Nullable String removedBy;
 
     /** Creates a history that asks for no change, unless {@link #load} finds an edit. */
     public ListHistory(Set<PeerId> listed) {
@@ -52,14 +50,6 @@ public final class ListHistory {
         Stored stored = grows ? new Stored(current, current, "[]") : found;
         if (stored == null && omitsVoter) {
             state = State.UNKNOWN;
-            return null;
-        }
-        if (found != null
-                && !voters.isEmpty()
-                && found.settled().equals(listed)
-                && found.listed().equals(listed)
-                && !found.voters().equals("[]")) {
-            removedBy = found.voters();
             return null;
         }
         Stored next = settledList();
@@ -86,21 +76,8 @@ public final class ListHistory {
         return !votersAtEdit.equals(text(voters));
     }
 
-    /** Returns the voters whose short list removed this node, or null. */
-    @Nullable
-    String removedBy() {
-        return removedBy;
-    }
-
-    /** Returns what to store, so that a rolling restart does not hide the removal. */
-    Stored markRemoved(Set<PeerId> voters) {
-        removedBy = text(voters);
-        return new Stored(listed, listed, removedBy);
-    }
-
-    /** Ends the edit or the removal, and returns what to store. */
+    /** Ends the edit, and returns what to store. */
     Stored settle() {
-        removedBy = null;
         state = State.SETTLED;
         return settledList();
     }

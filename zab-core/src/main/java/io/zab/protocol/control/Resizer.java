@@ -9,6 +9,7 @@ import io.zab.protocol.control.ListHistory.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +24,6 @@ final class Resizer {
     /** How long after its start a node gives the others to connect, before it reports them as missing. */
     private static final long CONNECT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** How long after its restart a removed node is ready, so that a rollout of the full list can reach the voters. */
-    private static final long ROLLOUT_NANOS = Duration.ofMinutes(10).toNanos();
-
     /** A restart or an election can cause a few refusals in a row. */
     private static final int REFUSALS_TOLERATED = 5;
 
@@ -36,13 +34,6 @@ final class Resizer {
     private final NoteLinks links;
     private final ControlEffects effects;
 
-    /** The list with which half of the voters or fewer are removing this node. */
-    private @Nullable Set<PeerId> shortList;
-
-    /** Whether this process has seen its removal. */
-    private boolean sawRemoval;
-
-    private boolean warnedOfRemoval;
     private long nowNanos;
     private @Nullable Long startNanos;
     private @Nullable Long attemptNanos;
@@ -70,9 +61,6 @@ final class Resizer {
         NoteLinks.Link link = links.to(from);
         if (link != null && link.number == number) {
             link.editReceived = note.open();
-            if (note.open() && !link.listed.contains(self)) {
-                shortList = link.listed;
-            }
         }
     }
 
@@ -82,7 +70,6 @@ final class Resizer {
         long started = startNanos == null ? now : startNanos;
         startNanos = started;
         if (history.state() == State.SETTLED) {
-            checkRemoval(members, ready, now - started < ROLLOUT_NANOS);
             return;
         }
         boolean changing = !members.pendingVoters().isEmpty();
@@ -104,14 +91,17 @@ final class Resizer {
                                     + " are removed. If their data is lost, salvage this node's directory");
         } else if (edited ? history.isSupersededBy(voters) : gone.isEmpty()) {
             effects.storeList(history.settle());
-            announce(listed, false);
+            announce(false);
             report(voters, null);
+        } else if (edited && followsList && isTooShortFor(voters)) {
+            report(
+                    voters,
+                    "An edit that shrinks the voters to half or fewer is not followed, because the list may be truncated."
+                            + " List all voters again. If you mean it, shrink in smaller steps, or request the change"
+                            + " with ClusterAdmin or `zab members --remove "
+                            + omitted.stream().map(PeerId::toString).collect(Collectors.joining(",")) + "`");
         } else if (edited && followsList) {
-            announce(listed, true);
-            // Two voters have no fault tolerance to lose.
-            if (voters.size() > 2 && 2 * listed.size() <= voters.size()) {
-                announce(voters, true);
-            }
+            announce(true);
             follow(voters);
             report(voters, refusals > REFUSALS_TOLERATED ? "They cannot be changed: " + refusal : null);
         } else {
@@ -124,30 +114,18 @@ final class Resizer {
         }
     }
 
-    /** An outdated list looks like an intended edit. But after an intended one, the operator stops the removed nodes (rule C10). */
-    private void checkRemoval(PeerMembers members, boolean ready, boolean justStarted) {
-        boolean current = ready && members.pendingVoters().isEmpty();
-        if (current && members.voters().equals(shortList)) {
-            shortList = null;
-            sawRemoval = true;
-            effects.storeList(history.markRemoved(members.voters()));
-        } else if (current && history.removedBy() != null && members.voters().contains(self)) {
-            effects.storeList(history.settle());
-            problem = null;
-        }
-        boolean unready = sawRemoval || !justStarted;
-        if (history.removedBy() != null && problem == null && (unready || !warnedOfRemoval)) {
-            String text = "this node no longer votes, because peers " + history.removedBy()
-                    + " started with only themselves in peers(...). If that was intended, stop this node."
-                    + " Otherwise restart them with the list " + listed + ", or add this node with a voter change";
-            effects.warn(text);
-            warnedOfRemoval = true;
-            problem = unready ? text : null;
-        }
+    /** Whether so few nodes are listed that their mistake would overrule the others (rule C10). Two voters have no fault tolerance to lose. */
+    private boolean isTooShortFor(Set<PeerId> voters) {
+        return voters.size() > 2 && 2 * listed.size() <= voters.size();
     }
 
-    private void announce(Set<PeerId> peers, boolean edited) {
-        for (PeerId peer : peers) {
+    /** Whether this node follows an edit that is still open, and so reports by itself how the list differs from these voters. */
+    boolean isFollowingEdit(Set<PeerId> voters) {
+        return followsList && history.state() == State.EDITED && !history.isSupersededBy(voters);
+    }
+
+    private void announce(boolean edited) {
+        for (PeerId peer : listed) {
             NoteLinks.Link link = links.to(peer);
             if (link != null && link.editSent != edited) {
                 link.editSent = edited;

@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives node 1 of a cluster through restarts. */
 class ResizerTest extends IgnoredEffects {
@@ -72,46 +74,52 @@ class ResizerTest extends IgnoredEffects {
         assertThat(resizer.problem()).contains("Request the voter change yourself");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5, 6, 7, 8, 9})
+    void editIsFollowedUnlessItShrinksThreeOrMoreVotersToHalfOrFewer(int size) {
+        SortedSet<PeerId> voters = ids(IntStream.rangeClosed(1, size).toArray());
+        for (int kept = 1; kept < size; kept++) {
+            requests.clear();
+            notes.clear();
+            start(voters, voters);
+            start(ids(IntStream.rangeClosed(1, kept).toArray()), voters);
+            run(voters, 20);
+
+            if (size == 2 || kept > size - kept) {
+                assertThat(requests).hasSize(1);
+                assertThat(resizer.problem()).isNull();
+            } else {
+                assertThat(requests).isEmpty();
+                assertThat(notes).isEmpty();
+                assertThat(resizer.problem()).contains("half or fewer", "zab members --remove " + (kept + 1) + ",");
+            }
+        }
+    }
+
     @Test
-    void oneEditShrinksThreeVotersToOneAndInformsTheRemovedNodes() {
+    void shortListIsReadyOnceTheOperatorHasRemovedTheOthers() {
         start(THREE, THREE);
         start(ids(1), THREE);
-        link(2, THREE, false);
-        link(3, THREE, false);
         run(THREE, 1);
+        assertThat(resizer.problem()).contains("lists [1]", "zab members --remove 2,3");
 
-        assertThat(requests).containsExactly(VoterChange.create().remove(2, 3));
-        assertThat(notes).map(HexFormat.of()::formatHex).containsExactly("2001", "2001");
+        run(ids(1), 1);
         assertThat(resizer.problem()).isNull();
+        assertThat(requests).isEmpty();
     }
 
     @Test
-    void nodeThatAShortListRemovedIsUnreadyUntilItVotesAgainExceptDuringARollout() {
+    void shortListIsForgottenOnceItIsCorrected() {
         start(THREE, THREE);
-        link(2, ids(2), true);
+        start(ids(1), THREE);
         run(THREE, 1);
-        assertThat(resizer.problem()).isNull();
+        assertListAsksForNothing(THREE, THREE);
+    }
 
-        run(ids(2), 1);
-        assertThat(resizer.problem()).contains("no longer votes", "peers [2]");
-        start(THREE, ids(2));
-        run(ids(2), 600);
-        assertThat(resizer.problem()).isNull();
-        run(ids(2), 1);
-        assertThat(resizer.problem()).contains("no longer votes");
-
-        run(THREE, 1);
-        assertThat(resizer.problem()).isNull();
+    @Test
+    void removalThatTheLastReleaseRecordedAsksForNothing() {
+        file.store(new ListHistory.Stored("[1, 2, 3]", "[1, 2, 3]", "[2]"));
         assertListAsksForNothing(THREE, ids(2));
-    }
-
-    @Test
-    void nodeThatAnOperatorRemovedStaysReady() {
-        start(THREE, THREE);
-        link(2, ids(2), false);
-        run(THREE, 1);
-        run(ids(2), 1);
-        assertThat(resizer.problem()).isNull();
     }
 
     @Test

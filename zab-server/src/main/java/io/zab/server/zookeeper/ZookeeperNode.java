@@ -190,7 +190,7 @@ public final class ZookeeperNode implements AutoCloseable {
             throw new StartException(
                     "The data directory belongs to a cluster with the voters " + e.voters()
                             + ", so this server cannot run standalone. List them as server.N. To shrink to this server,"
-                            + " list only it, set standaloneEnabled=false, and keep the others running until they are removed",
+                            + " set standaloneEnabled=false and remove one server.N at a time, or use `zab members --remove`",
                     e);
         } catch (StartException e) {
             throw config.links.explain(e);
