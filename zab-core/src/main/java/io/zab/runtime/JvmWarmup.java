@@ -39,6 +39,14 @@ final class JvmWarmup {
     private static final long ROUND_NANOS = 1_000_000;
     private static final int ROUNDS_MAX = 2_000;
     private static final AtomicBoolean STARTED = new AtomicBoolean();
+    private static final DriverSettings DRIVER = new DriverSettings(
+            /* groupsCommits= */ false,
+            () -> Zxid.NONE,
+            () -> 0,
+            /* database= */ null,
+            /* stopsIfOrphaned= */ false,
+            /* transfersOnPoorLinks= */ false,
+            /* waitsForSlowNodes= */ true);
 
     private final TreeMap<PeerId, Actor> actors = new TreeMap<>();
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
@@ -133,7 +141,7 @@ final class JvmWarmup {
                     Recovered.empty(new StorageId(new UUID(2, settings.self().value())));
             id = settings.self();
             opening = Opening.of(empty, settings.boot());
-            peer = new Peer(settings, DriverSettings.NONE, empty, this, new SplittableRandom(id.value()));
+            peer = new Peer(settings, DRIVER, empty, this, new SplittableRandom(id.value()));
             applier = new Applier(id, settings.boot(), null);
         }
 

@@ -39,6 +39,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCluster {
     private static final long MS = 1_000_000;
+    private static final DriverSettings DRIVER = new DriverSettings(
+            /* groupsCommits= */ false,
+            () -> Zxid.NONE,
+            () -> 0,
+            /* database= */ null,
+            /* stopsIfOrphaned= */ false,
+            /* transfersOnPoorLinks= */ false,
+            /* waitsForSlowNodes= */ true);
 
     public final TreeMap<PeerId, Node> nodes = new TreeMap<>();
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
@@ -98,7 +106,7 @@ public final class LocalCluster {
 
     /** Starts founders 1 to {@code size} at this feature level. */
     public LocalCluster(int size, int level) {
-        this(size, level, DriverSettings.NONE, OnePeer.TIMINGS, id -> false);
+        this(size, level, DRIVER, OnePeer.TIMINGS, id -> false);
     }
 
     public LocalCluster(

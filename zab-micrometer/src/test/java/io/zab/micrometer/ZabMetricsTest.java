@@ -15,6 +15,7 @@ import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.DataInputStream;
@@ -71,6 +72,27 @@ class ZabMetricsTest {
 
     private double proposals(String outcome) {
         return meter(1, "zab.proposals", "outcome", outcome).functionCounter().count();
+    }
+
+    @Test
+    @Tag("integration")
+    void countsTheTimeForWhichTheLeaderWaitsForASlowNode() {
+        try (TestCluster<ZabNodeBuilder> cluster =
+                TestCluster.start(3, builder -> builder.waitForSlowNodes(true).stateMachine(new Blockable()))) {
+            cluster.ids().forEach(id -> new ZabMetrics(cluster.node(id)).bindTo(registry));
+            // After a stall of this JVM, the paused node counts as failed before the leader has waited for it.
+            cluster.await(() -> {
+                cluster.awaitConverged();
+                int leader = cluster.awaitLeader();
+                int slow = cluster.others(leader).get(0);
+                cluster.pause(slow);
+                for (int i = 0; i < 8; i++) {
+                    cluster.node(leader).propose(new byte[512 << 10], WAIT).join();
+                }
+                cluster.resume(slow);
+                return meter(leader, "zab.leader.wait.seconds").counter().count() > 0.1;
+            });
+        }
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.zab.protocol.LeftBehind;
 import io.zab.protocol.LinkLab;
 import io.zab.protocol.LocalCluster;
 import io.zab.protocol.PeerSettings;
-import io.zab.protocol.ReadRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -29,18 +28,12 @@ final class ImportLab {
 
     private static final int ROUND_MILLIS = 10;
     private static final int RECORD_BYTES = 1_000;
-    private static final int RENEWAL_ROUNDS = 30;
     private static final PeerSettings.Limits LIMITS =
             new PeerSettings.Limits(10_000, 320_000, 80_000, 160_000, 160_000, 320_000, 80_000, 640, 4096, 1_000_000);
 
     final LocalCluster cluster;
     private final ArrayDeque<LocalCluster.TextRequest> inFlight = new ArrayDeque<>();
     int importer = LEADER;
-
-    private record Renewal(long beganAt, long deadlineNanos) implements ReadRequest {}
-
-    private int rounds;
-    private long renewedAt;
 
     ImportLab(boolean waitsForSlowNodes) {
         this(waitsForSlowNodes, LEADER_TIMEOUT_MILLIS);
@@ -132,23 +125,12 @@ final class ImportLab {
         return new Run(written, pauseMax, longPauses, lagMax);
     }
 
-    /** Like {@link #run}, while a node renews a lease as a session does. Returns the shortest lease that would have lasted. */
-    long leaseMillisNeeded(double seconds, int holder, int recordBytes, int inFlightMax) {
-        LocalCluster.Node node = cluster.node(holder);
-        renewedAt = renewedAt == 0 ? cluster.now() : renewedAt;
+    /** Like {@link #run}, while a node keeps a session. Returns the shortest lease that would have lasted. */
+    long leaseMillisNeeded(double seconds, LabSession session, int recordBytes, int inFlightMax) {
         long neededNanos = 0;
         for (int round = 0; round < seconds * 1000 / ROUND_MILLIS; round++) {
-            if (rounds++ % RENEWAL_ROUNDS == 0) {
-                node.peer.barrier(new Renewal(cluster.now(), Long.MAX_VALUE / 2));
-            }
-            run(ROUND_MILLIS / 1000.0, holder, recordBytes, inFlightMax);
-            neededNanos = Math.max(neededNanos, cluster.now() - renewedAt);
-            Zxid committed = node.peer.status().committed();
-            node.readIndexes.forEach((read, index) -> {
-                if (!index.isAfter(committed)) {
-                    renewedAt = Math.max(renewedAt, ((Renewal) read).beganAt);
-                }
-            });
+            run(ROUND_MILLIS / 1000.0, importer, recordBytes, inFlightMax);
+            neededNanos = Math.max(neededNanos, session.advance());
         }
         return neededNanos / 1_000_000;
     }

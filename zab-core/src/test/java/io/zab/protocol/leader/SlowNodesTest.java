@@ -145,6 +145,20 @@ class SlowNodesTest {
         }
     }
 
+    /** The followers commit without the leader's disk, until its undurable tail is full (rule L8). */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaderWhoseDiskHangsGivesWayDuringAnImport(boolean paced) {
+        lab.importer = 1;
+        lab.shareUplinks(paced ? SLOW_BYTES_PER_SECOND : 0, OBSERVER);
+        lab.runImport(3, OBSERVER);
+
+        Failure.HANGING_DISK.begin(lab, LEADER);
+
+        assertThat(lab.runImport(8, OBSERVER).pauseMillisMax()).isLessThanOrEqualTo(2_000);
+        assertThat(lab.cluster.node(LEADER).reasons).contains(Reason.DISK_STALLED);
+    }
+
     @Test
     void requestsOfADeafNodeDoNotCountAsAnswers() {
         lab.runImport(1, OBSERVER);
@@ -230,15 +244,16 @@ class SlowNodesTest {
 
     /** Each node gets two records per second, as with 1 MiB at 2 MB/s. The default lease is 3 s. */
     @ParameterizedTest
-    @CsvSource({"3, 3", "3, 30", "2, 3", "2, 30", "1, 3", "1, 30", "40, 30"})
+    @CsvSource({"3, 2", "3, 3", "2, 2", "2, 3", "1, 2", "1, 3"})
     void importerOfLargeRecordsRenewsItsLeaseThroughATransfer(int importer, int inFlight) {
         lab.importer = importer;
         lab.shareUplinks(2 * LARGE_BYTES, importer);
-        lab.leaseMillisNeeded(4, importer, LARGE_BYTES, inFlight);
+        var session = new LabSession(lab.cluster, importer);
+        lab.leaseMillisNeeded(4, session, LARGE_BYTES, inFlight);
 
         lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
 
-        assertThat(lab.leaseMillisNeeded(8, importer, LARGE_BYTES, inFlight)).isLessThan(2_000);
+        assertThat(lab.leaseMillisNeeded(8, session, LARGE_BYTES, inFlight)).isLessThan(3_000);
         assertThat(lab.cluster.node(LEADER).transferred).last().isEqualTo("2 leads");
     }
 

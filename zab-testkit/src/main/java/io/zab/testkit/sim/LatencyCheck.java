@@ -30,7 +30,7 @@ final class LatencyCheck {
      * Returns the time limit: four messages (forward, proposal, ack, commit), the rounds they trigger, two disks that
      * may be busy, and the apply.
      */
-    private long nanos() {
+    long nanos() {
         long message = options.netNanos + QUARTERS_MAX * options.netJitterNanos / 4;
         long disk = 2 * (options.writeNanos + options.syncNanos);
         return 4 * message + 10 * 2 * options.hopNanos + 4 * disk + 2 * 2 * options.applyNanos;

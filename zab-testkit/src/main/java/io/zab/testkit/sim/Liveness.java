@@ -287,6 +287,7 @@ final class Liveness {
             if (changes.check(state) && changes.isUnchanged()) {
                 quiet.check();
                 checkLatency(until);
+                checkWeakNode(until);
                 return;
             }
         }
@@ -297,6 +298,15 @@ final class Liveness {
         LatencyCheck latencyCheck = new LatencyCheck(simulation, options, state);
         if (healthyQuorum.isAll() && latencyCheck.isMeasurable()) {
             latencyCheck.check(load, until);
+        }
+    }
+
+    /** A run that must heal all peers belongs to an application, whose commands this check would multiply. */
+    private void checkWeakNode(long until) {
+        if (options.waitsForSlowNodes && healthyQuorum.isAll() && !options.healsAll) {
+            long writeNanos = new LatencyCheck(simulation, options, state).nanos();
+            new WeakNodeCheck(simulation, options, state).check(leader(), load, writeNanos, until);
+            runUntilIdle(until);
         }
     }
 
