@@ -234,14 +234,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes combine.children="append">
-              <!-- This annotation element has a default, but japicmp reports it as a new abstract method. -->
-              <exclude>io.zab.spring.ZabListener#prefetch()</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
       </plugin>
     </plugins>
   </build>
