@@ -22,8 +22,8 @@ import java.lang.annotation.Target;
  * <p>Declare a lazy bean by its class. If its {@code @Bean} method returns an interface that hides the annotations, the
  * methods do not run, and creating the bean fails.
  *
- * <p>The {@code TaskDecorator} beans that Spring Boot gives its scheduler wrap each call. One that fails, for
- * example because it needs a web request, is skipped with a warning, unless {@code zab.tasks.require-decorators} is set.
+ * <p>The {@code TaskDecorator} beans that Spring Boot gives its scheduler wrap each call. If one throws or does
+ * not run its task, the call fails, unless {@code zab.tasks.require-decorators} is false.
  *
  * <p>When zab interrupts a call, its open transactions roll back, even if the method returns normally. To record
  * progress, catch the interrupt and use a new transaction.

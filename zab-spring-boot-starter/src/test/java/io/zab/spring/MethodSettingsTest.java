@@ -218,21 +218,23 @@ class MethodSettingsTest {
     }
 
     @Test
-    void decoratorThatCannotDecorateIsSkipped() {
+    void optionalDecoratorThatCannotDecorateIsSkipped() {
         TaskDecorator needsRequest = task -> {
             throw new IllegalStateException("Thrown by the test");
         };
         both(() -> events.add("ran"))
+                .withPropertyValues("zab.tasks.require-decorators=false")
                 .withBean(TaskDecorator.class, () -> needsRequest)
                 .run(context -> assertThat(eventsOfBoth(context)).containsOnly("ran"));
     }
 
     @Test
-    void decoratorThatMissesItsContextBeforeTheCallIsSkipped() {
+    void optionalDecoratorThatMissesItsContextBeforeTheCallIsSkipped() {
         TaskDecorator needsContext = task -> () -> {
             throw new NullPointerException("Thrown by the test");
         };
         both(() -> events.add("ran"))
+                .withPropertyValues("zab.tasks.require-decorators=false")
                 .withBean(TaskDecorator.class, () -> needsContext)
                 .run(context -> assertThat(eventsOfBoth(context)).containsOnly("ran"));
     }
@@ -282,11 +284,12 @@ class MethodSettingsTest {
     }
 
     @Test
-    void workRunsAlthoughTheDecoratorNeedsARequest() {
+    void workRunsAlthoughAnOptionalDecoratorNeedsARequest() {
         TaskDecorator needsRequest = task -> () -> {
             throw new IllegalArgumentException("Thrown by the test");
         };
         both(() -> events.add("ran"))
+                .withPropertyValues("zab.tasks.require-decorators=false")
                 .withBean(TaskDecorator.class, () -> needsRequest)
                 .run(context -> {
                     context.getBean(ZabTemplate.class).send("queue", "text");
@@ -300,12 +303,11 @@ class MethodSettingsTest {
     }
 
     @Test
-    void requiredDecoratorThatThrowsFailsTheCall() {
+    void decoratorThatThrowsFailsTheCall() {
         TaskDecorator refusing = task -> () -> {
             throw new IllegalArgumentException("Thrown by the test");
         };
         both(() -> events.add("ran"))
-                .withPropertyValues("zab.tasks.require-decorators=true")
                 .withBean(TaskDecorator.class, () -> refusing)
                 .run(context -> {
                     context.getBean(ZabTemplate.class).send("queue", "text");

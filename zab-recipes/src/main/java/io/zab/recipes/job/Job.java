@@ -24,12 +24,9 @@ public interface Job extends JobControl {
      * Offers this node to run the job, and returns at once. Call it on every node. The node need not be ready: the
      * runner waits for a quorum in the background.
      *
-     * <p>An older runner of this job on this node finishes its run, and stands by until the new one stops. It logs an
-     * error if it stays open.
-     *
      * @throws IllegalArgumentException if the schedule throws or returns a time that is not later than its argument
-     * @throws IllegalStateException if the node has not been started, or {@link JobOptions#replaceRunner(boolean)}
-     *     forbids a second runner
+     * @throws IllegalStateException if the node has not been started, or already runs this job with another schedule or
+     *     task; see {@link JobOptions#replaceRunner(boolean)}
      * @throws NodeClosedException if the node is closed
      */
     JobRunner run(JobTask task);

@@ -47,7 +47,7 @@ public final class JobOptions {
      * a run may last for any time, and the stop timeout is 10 s.
      */
     public static JobOptions defaults() {
-        return new JobOptions(1, null, 0, null, null, Duration.ZERO, null, true);
+        return new JobOptions(1, null, 0, null, null, Duration.ZERO, null, false);
     }
 
     /**
@@ -202,8 +202,9 @@ public final class JobOptions {
     }
 
     /**
-     * Sets what {@link Job#run} does if this node already runs the job with another schedule or class of task. By default
-     * the new runner replaces the older one. With false, {@code run} throws.
+     * Sets what {@link Job#run} does if this node already runs the job with another schedule, or with a task that is
+     * not equal. By default {@code run} throws. With true, the older runner finishes its run, and stands by until the
+     * new one stops. It logs an error if it stays open.
      */
     public JobOptions replaceRunner(boolean replace) {
         return new JobOptions(

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 class JobScenarioTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final JobOptions DEFAULTS = JobOptions.defaults();
+    private static final JobOptions REPLACING = DEFAULTS.replaceRunner(true);
 
     private ScriptedCluster cluster = new ScriptedCluster();
     private ScriptedJob job = new ScriptedJob(cluster);
@@ -432,9 +433,9 @@ class JobScenarioTest {
         ScriptedJob newest = new ScriptedJob(cluster);
         job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(11);
-        job.deploy(1, Schedule.every(Duration.ofSeconds(4)), DEFAULTS);
+        job.deploy(1, Schedule.every(Duration.ofSeconds(4)), REPLACING);
         job.advanceTo(17);
-        LocalRunner runner = newest.deploy(1, TEN_SECONDS, DEFAULTS);
+        LocalRunner runner = newest.deploy(1, TEN_SECONDS, REPLACING);
         job.advanceTo(33);
         assertThat(job.seconds()).containsExactly(10L, 12L, 16L);
         assertThat(newest.seconds()).containsExactly(20L, 30L);
@@ -452,9 +453,9 @@ class JobScenarioTest {
         logger.addAppender(lines);
         try {
             LocalRunner stopped = job.deploy(1, TEN_SECONDS, DEFAULTS);
-            job.deploy(1, Schedule.every(Duration.ofSeconds(7)), DEFAULTS);
+            job.deploy(1, Schedule.every(Duration.ofSeconds(7)), REPLACING);
             cluster.await(stopped.stop());
-            job.deploy(1, Schedule.every(Duration.ofSeconds(4)), DEFAULTS);
+            job.deploy(1, Schedule.every(Duration.ofSeconds(4)), REPLACING);
             job.advanceTo(9);
         } finally {
             logger.detachAppender(lines);
@@ -475,7 +476,7 @@ class JobScenarioTest {
         job.returnsAtOnce = false;
         job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(11);
-        newer.deploy(1, TEN_SECONDS, DEFAULTS);
+        newer.deploy(1, TEN_SECONDS, REPLACING);
         job.advanceTo(21);
         assertThat(job.last().run().isValid()).isTrue();
         assertThat(newer.starts).isEmpty();
@@ -485,15 +486,31 @@ class JobScenarioTest {
         assertThat(newer.seconds()).containsExactly(20L, 30L);
     }
 
+    private record Backup(String tenant) implements JobTask {
+        @Override
+        public void run(JobRun run) {}
+    }
+
     @Test
-    void secondScheduleOrTaskOnOneNodeIsRefusedIfItMayNotReplaceTheFirst() {
+    void secondTaskOfTheSameClassIsRefusedUnlessItIsEqual() {
+        Job nightly = cluster.zab(1).job("nightly", TEN_SECONDS, DEFAULTS);
+        nightly.run(new Backup("a"));
+        nightly.run(new Backup("a"));
+
+        assertThatThrownBy(() -> nightly.run(new Backup("b")))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll("nightly", "another task", "replaceRunner(true)");
+    }
+
+    @Test
+    void secondScheduleOrTaskOnOneNodeIsRefusedUntilTheFirstStops() {
         Schedule other = Schedule.every(Duration.ofSeconds(7));
         LocalRunner first = job.deploy(1, TEN_SECONDS, DEFAULTS);
-        assertThatThrownBy(() -> job.deploy(1, other, DEFAULTS.replaceRunner(false)))
+        assertThatThrownBy(() -> job.deploy(1, other, DEFAULTS))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("every PT10S");
         assertThatThrownBy(() -> cluster.zab(1)
-                        .job(ScriptedJob.NAME, TEN_SECONDS, DEFAULTS.replaceRunner(false))
+                        .job(ScriptedJob.NAME, TEN_SECONDS, DEFAULTS)
                         .run(run -> {}))
                 .hasMessageContaining("another task");
         job.advanceTo(11);

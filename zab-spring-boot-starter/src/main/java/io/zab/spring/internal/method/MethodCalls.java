@@ -43,7 +43,7 @@ final class MethodCalls {
         Stream<TaskDecorator> found = SpringBootVersion.getVersion().startsWith("3.")
                 ? Stream.ofNullable(beans.getIfUnique())
                 : beans.orderedStream();
-        boolean required = flag(context, Key.TASKS_REQUIRE_DECORATORS, false);
+        boolean required = flag(context, Key.TASKS_REQUIRE_DECORATORS, true);
         decorators =
                 found.map(each -> required ? each : new OptionalDecorator(each)).toList();
     }

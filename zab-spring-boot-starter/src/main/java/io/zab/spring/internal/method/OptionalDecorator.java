@@ -76,7 +76,7 @@ final class OptionalDecorator implements TaskDecorator {
         if (!warned.getAndSet(true)) {
             LOG.warn(
                     "Jobs and listeners run without the TaskDecorator {} whenever it throws or does not run its task."
-                            + " To fail such calls instead, set {}=true",
+                            + " To fail such calls instead, remove {}=false",
                     decorator,
                     Key.TASKS_REQUIRE_DECORATORS,
                     cause);

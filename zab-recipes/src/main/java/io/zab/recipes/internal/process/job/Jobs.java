@@ -117,10 +117,11 @@ public final class Jobs implements StateListener {
     private void replace(LocalRunner first, LocalRunner second) {
         String job = JobRow.named(first.name);
         boolean sameSchedule = first.schedule.equals(second.schedule);
-        if (!second.options.replaceRunner() && !(sameSchedule && first.taskClass.equals(second.taskClass))) {
+        if (!second.options.replaceRunner() && !(sameSchedule && first.task.equals(second.task))) {
             throw new IllegalStateException("This node already runs " + job + " with "
                     + (sameSchedule ? "another task" : "the schedule " + Checks.quote(first.schedule))
-                    + ", and only one of the two would run. Use another name, or stop the first runner");
+                    + ", and only one of the two would run. Use another name, stop the first runner, or set"
+                    + " JobOptions.replaceRunner(true)");
         }
         process.scheduler().after(REPLACEMENT_NANOS, () -> {
             if (first.isServing() && successorsOf(first).findAny().isPresent()) {

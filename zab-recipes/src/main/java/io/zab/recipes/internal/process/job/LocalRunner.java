@@ -78,7 +78,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
 
     final String name;
     final String schedule;
-    final Class<?> taskClass;
+    final Object task;
     final JobOptions options;
 
     private final Jobs jobs;
@@ -120,7 +120,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         this.options = options;
         this.supervisor = new RunSupervisor(jobs, name, options, starter, this::onRunEnd, this::advance);
         this.stopped = new SharedResult<>(process);
-        this.taskClass = starter.taskClass();
+        this.task = starter.task();
         this.initialDelayEnd =
                 process.scheduler().now() + options.initialDelay().toNanos();
     }

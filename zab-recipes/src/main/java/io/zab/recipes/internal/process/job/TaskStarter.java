@@ -33,9 +33,9 @@ public interface TaskStarter {
         return null;
     }
 
-    /** Returns the class that tells this task's code from that of other tasks. */
-    default Class<?> taskClass() {
-        return getClass();
+    /** Returns the application's task. Two runners do the same work if their tasks are equal. */
+    default Object task() {
+        return this;
     }
 
     /** Returns whether the calling thread executes the latest run, and so must not wait for it. Any thread. */

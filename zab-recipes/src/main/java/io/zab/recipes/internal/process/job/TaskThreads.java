@@ -87,8 +87,8 @@ final class TaskThreads implements TaskStarter {
     }
 
     @Override
-    public Class<?> taskClass() {
-        return task.getClass();
+    public Object task() {
+        return task;
     }
 
     @Override
