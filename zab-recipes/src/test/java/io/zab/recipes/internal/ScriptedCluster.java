@@ -124,6 +124,8 @@ public final class ScriptedCluster {
         private final Deque<Read> reads = new ArrayDeque<>();
         private final Deque<Runnable> callbacks = new ArrayDeque<>();
         private int applied;
+        private boolean asleep;
+        private long asleepNanos;
         private Gateway gateway;
         private ScriptedClient ownClient;
 
@@ -164,6 +166,11 @@ public final class ScriptedCluster {
 
         @Override
         public long nanoTime() {
+            return leaseNanoTime() - asleepNanos;
+        }
+
+        @Override
+        public long leaseNanoTime() {
             return Long.MAX_VALUE - 1_000_000_000 + now; // It wraps, as System.nanoTime may.
         }
 
@@ -259,9 +266,18 @@ public final class ScriptedCluster {
             return connected && node(peer).connected;
         }
 
+        /** Suspends its machine, with its own client, while the others run on. Its monotonic clock stands still. */
+        public void sleep(Duration time) {
+            asleep = true;
+            connected = false;
+            advance(time);
+            asleepNanos += time.toNanos();
+            connected = true;
+            asleep = false;
+        }
+
         /** Returns whether it did anything. */
         private boolean step() {
-
             zab.process().poll();
             if (!callbacksBlocked && !callbacks.isEmpty()) {
                 callbacks.remove().run();
@@ -437,8 +453,10 @@ public final class ScriptedCluster {
         while (busy) {
             busy = false;
             for (Node node : nodes.values()) {
-                busy |= node.step();
-                busy |= node.ownClient != null && node.ownClient.step();
+                if (!node.asleep) {
+                    busy |= node.step();
+                    busy |= node.ownClient != null && node.ownClient.step();
+                }
             }
             for (ScriptedClient client : clients) {
                 busy |= client.step();

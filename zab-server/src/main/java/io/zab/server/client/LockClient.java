@@ -1,5 +1,6 @@
 package io.zab.server.client;
 
+import io.zab.concurrent.LeaseClock;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.kv.Keys;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class LockClient {
     private final Duration ttl;
     private final Thread renewer = new Thread(this::keepRenewing, "lock-renewer");
     private volatile long token;
-    private volatile long validUntil = System.nanoTime();
+    private volatile long validUntil = LeaseClock.SYSTEM.nanoTime();
     private volatile boolean lost;
     private volatile @Nullable String lastError;
 
@@ -72,7 +73,7 @@ public final class LockClient {
     }
 
     private Answer renew() throws IOException, InterruptedException {
-        long sent = System.nanoTime();
+        long sent = LeaseClock.SYSTEM.nanoTime();
         Answer answer = client.send(server, "PUT", path + "?timeout=" + POLL.toMillis(), NO_BODY, POLL);
         if (answer.status() == 200 && answer.json().get("token") instanceof Number granted) {
             token = granted.longValue();
@@ -105,7 +106,7 @@ public final class LockClient {
 
     /** Returns how much longer no other client can get the lock. This also applies after {@link #isLost()}. */
     public long remainingNanos() {
-        return validUntil - System.nanoTime();
+        return validUntil - LeaseClock.SYSTEM.nanoTime();
     }
 
     /** Returns whether the node has reported that the lock cannot be renewed any more. */

@@ -58,6 +58,8 @@ final class ScriptedCluster {
         boolean proposes = true;
         boolean applies = true;
         boolean diskLow;
+        /** The time that its monotonic clock has missed. */
+        long asleepNanos;
         /** How many commands and completions it handles per tick. */
         int stepsPerTick = Integer.MAX_VALUE;
 
@@ -106,6 +108,11 @@ final class ScriptedCluster {
 
         @Override
         public long nanoTime() {
+            return now - asleepNanos;
+        }
+
+        @Override
+        public long leaseNanoTime() {
             return now;
         }
 

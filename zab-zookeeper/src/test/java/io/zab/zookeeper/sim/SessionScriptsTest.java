@@ -33,6 +33,19 @@ class SessionScriptsTest {
     }
 
     @Test
+    void resumedMachineSendsNothingOnItsOldLease() {
+        cluster.run(SECOND);
+        long heardAt = client.heardAt;
+        owner.setConnected(false);
+        cluster.now += 2 * TIMEOUT;
+        owner.asleepNanos = 2 * TIMEOUT;
+
+        cluster.run(SECOND);
+
+        assertThat(client.heardAt).isEqualTo(heardAt);
+    }
+
+    @Test
     void suspectedOwnerStopsSendingAlthoughItsReadsSucceed() {
         cluster.run(SECOND);
         owner.followsLeader = false;

@@ -1,6 +1,6 @@
 package io.zab.recipes.internal.process;
 
-/** The local validity of one session. Once it has run out it never returns. Any thread. */
+/** The local validity of one session, in {@link Scheduler#leaseTime}. Once it has run out it never returns. Any thread. */
 public final class Lease {
     private final long session;
     private final Scheduler clock;
@@ -17,13 +17,19 @@ public final class Lease {
         return session;
     }
 
-    public synchronized boolean isValid() {
-        ended |= clock.now() >= validUntil;
-        return !ended;
+    public boolean isValid() {
+        return isValidBefore(Long.MAX_VALUE);
     }
 
-    synchronized long validUntil() {
-        return validUntil;
+    /** Returns whether the lease is valid and the deadline has not been reached, with one reading of the clock. */
+    synchronized boolean isValidBefore(long deadline) {
+        long now = clock.leaseTime();
+        ended |= now >= validUntil;
+        return !ended && now < deadline;
+    }
+
+    synchronized long remainingNanos() {
+        return validUntil - clock.leaseTime();
     }
 
     /** Has no effect if the lease has run out. */

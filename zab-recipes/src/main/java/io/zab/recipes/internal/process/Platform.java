@@ -9,6 +9,11 @@ public interface Platform {
     /** Returns the monotonic clock. Any thread. */
     long nanoTime();
 
+    /** Returns the clock of this process's own leases; see {@link io.zab.concurrent.LeaseClock}. Any thread. */
+    default long leaseNanoTime() {
+        return nanoTime();
+    }
+
     /** Returns the wall clock in Unix milliseconds. Only jobs and timed offers use it. Any thread. */
     default long wallMillis() {
         return 0;

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.concurrent.LeaseClock;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
@@ -57,6 +58,11 @@ public abstract class RecipeThreads implements Platform {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long leaseNanoTime() {
+        return LeaseClock.SYSTEM.nanoTime();
     }
 
     @Override

@@ -37,6 +37,7 @@ public final class Scheduler {
             new TreeSet<>(Comparator.<Alarm>comparingLong(Alarm::at).thenComparingLong(alarm -> alarm.number));
     private final RecipeHost host;
     private final long origin;
+    private final long leaseOrigin;
     private @Nullable Alarm urgent;
     private long scheduled;
     private long nextPoll = Long.MAX_VALUE;
@@ -44,11 +45,17 @@ public final class Scheduler {
     Scheduler(RecipeHost host) {
         this.host = host;
         this.origin = host.nanoTime();
+        this.leaseOrigin = host.leaseNanoTime();
     }
 
     /** Returns the nanoseconds since this scheduler was created, which unlike the clock itself do not wrap. Any thread. */
     public long now() {
         return host.nanoTime() - origin;
+    }
+
+    /** Like {@link #now}, but it includes suspensions of the machine. Only the validity of holds may depend on it. */
+    long leaseTime() {
+        return host.leaseNanoTime() - leaseOrigin;
     }
 
     public Alarm at(long time, Runnable action) {

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.process;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.format.ClaimId;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ public final class SessionHold implements Hold {
 
     /** Like {@link #isValid}, for zab's own code. */
     public boolean isLive() {
-        return !ended && lease.isValid() && process.scheduler().now() < validUntil;
+        return !ended && lease.isValidBefore(validUntil);
     }
 
     @Override
@@ -112,9 +113,9 @@ public final class SessionHold implements Hold {
         }
     }
 
-    /** Makes the hold invalid from this time of the scheduler on, even if no alarm has run by then. */
-    public void expireAt(long time) {
-        validUntil = time;
+    /** Makes the hold invalid after this time, even if no alarm has run by then. */
+    public void expireAfter(Duration limit) {
+        validUntil = process.scheduler().leaseTime() + limit.toNanos();
     }
 
     /** Invalidates the hold without reporting a loss. */

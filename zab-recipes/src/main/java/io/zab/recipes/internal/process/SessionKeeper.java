@@ -25,6 +25,7 @@ public final class SessionKeeper {
      */
     private static final class Attempt {
         final long nonce;
+        /** In {@link Scheduler#leaseTime}. */
         final long proposedAt;
         /** 0 until the state shows the session. */
         long id;
@@ -35,7 +36,7 @@ public final class SessionKeeper {
         long refuted;
         /** Whether the lease has no time limit, and so needs no renewals. */
         boolean unlimited;
-        /** When the next renewal should begin. */
+        /** When the next renewal should begin, in {@link Scheduler#leaseTime}, so that a suspension is a stall. */
         long renewalDueAt;
         /** The sum of the delays with which the renewals began. */
         long lateNanos;
@@ -66,7 +67,7 @@ public final class SessionKeeper {
         if (current == null && !process.isClosed()) {
             Attempt attempt = new Attempt(
                     process.settings().processId() + ++attempts,
-                    process.scheduler().now());
+                    process.scheduler().leaseTime());
             current = attempt;
             proposeOpen(attempt);
         }
@@ -149,7 +150,7 @@ public final class SessionKeeper {
     private void expire(Attempt attempt) {
         long stalled = attempt.lateNanos
                 - attempt.lateNanosAtRenewal
-                + Math.max(0, process.scheduler().now() - attempt.renewalDueAt);
+                + Math.max(0, process.scheduler().leaseTime() - attempt.renewalDueAt);
         LossCause cause =
                 stalled >= leaseNanos() / 3 ? LossCause.STALLED : process.host().outageCause();
         String because = cause == LossCause.STALLED
@@ -168,7 +169,7 @@ public final class SessionKeeper {
         attempt.id = own.get(0).id();
         // No suspicion can precede the open command, so proposing it counts as a renewal. If half of that lease has
         // already passed, renew at once instead.
-        if (process.scheduler().now() - attempt.proposedAt < leaseNanos() / 2) {
+        if (process.scheduler().leaseTime() - attempt.proposedAt < leaseNanos() / 2) {
             extend(attempt, attempt.proposedAt);
         } else {
             renew(attempt);
@@ -190,11 +191,11 @@ public final class SessionKeeper {
     }
 
     private void scheduleRenewal(Attempt attempt) {
-        attempt.renewalDueAt = process.scheduler().now() + leaseNanos() / RENEWALS_PER_LEASE;
+        attempt.renewalDueAt = process.scheduler().leaseTime() + leaseNanos() / RENEWALS_PER_LEASE;
         process.scheduler().urgentlyAfter(leaseNanos() / RENEWALS_PER_LEASE, () -> {
             refresh();
             if (isCurrent(attempt) && !attempt.unlimited) {
-                attempt.lateNanos += process.scheduler().now() - attempt.renewalDueAt;
+                attempt.lateNanos += process.scheduler().leaseTime() - attempt.renewalDueAt;
                 renew(attempt);
                 scheduleRenewal(attempt);
             }
@@ -203,6 +204,7 @@ public final class SessionKeeper {
 
     private void renew(Attempt attempt) {
         long began = process.scheduler().now();
+        long leaseStart = process.scheduler().leaseTime();
         long late = attempt.lateNanos;
         process.host().leaseBarrier(process.settings().lease(), (reached, failure) -> {
             if (!isCurrent(attempt)) {
@@ -214,7 +216,7 @@ public final class SessionKeeper {
                 attempt.lateNanosAtRenewal = late;
                 ages.onRenewal(
                         Math.max(process.host().leaseIndex(), process.views().zxid()), began);
-                extend(attempt, began);
+                extend(attempt, leaseStart);
             }
         });
     }
@@ -225,7 +227,7 @@ public final class SessionKeeper {
         long until = renewalBegan + (attempt.unlimited ? RecipeHost.NEVER.toNanos() : leaseNanos());
         if (attempt.lease != null) {
             attempt.lease.extendTo(until);
-        } else if (process.scheduler().now() < until) {
+        } else if (process.scheduler().leaseTime() < until) {
             Lease lease = new Lease(attempt.id, process.scheduler(), until);
             attempt.lease = lease;
             lastFailure = null;
@@ -235,7 +237,7 @@ public final class SessionKeeper {
     }
 
     private void watchExpiry(Attempt attempt, Lease lease) {
-        process.scheduler().at(lease.validUntil(), () -> {
+        process.scheduler().after(lease.remainingNanos(), () -> {
             refresh();
             if (isCurrent(attempt)) {
                 watchExpiry(attempt, lease);

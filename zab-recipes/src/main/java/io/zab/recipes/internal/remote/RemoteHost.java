@@ -390,6 +390,11 @@ public final class RemoteHost implements RecipeHost {
     }
 
     @Override
+    public long leaseNanoTime() {
+        return platform.leaseNanoTime();
+    }
+
+    @Override
     public long wallMillis() {
         return platform.wallMillis();
     }

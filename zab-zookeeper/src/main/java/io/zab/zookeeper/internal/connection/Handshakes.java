@@ -133,7 +133,7 @@ final class Handshakes {
     }
 
     private Command claim(long number, Handshake handshake) {
-        handshake.proposedAt = server.host().nanoTime();
+        handshake.proposedAt = server.host().leaseNanoTime();
         long owner = server.owner().id();
         if (handshake.request.session() != 0) {
             return new Command.Attach(owner, number, handshake.timeoutMillis, handshake.request.session());

@@ -7,6 +7,7 @@ import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.PeerId;
 import io.zab.StorageLowException;
+import io.zab.concurrent.LeaseClock;
 import io.zab.concurrent.ThreadLimit;
 import io.zab.zookeeper.internal.session.Host;
 import io.zab.zookeeper.internal.session.Timing;
@@ -60,6 +61,11 @@ final class NodeHost implements Host {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long leaseNanoTime() {
+        return LeaseClock.SYSTEM.nanoTime();
     }
 
     @Override

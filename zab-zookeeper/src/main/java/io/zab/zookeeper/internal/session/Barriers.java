@@ -2,7 +2,7 @@ package io.zab.zookeeper.internal.session;
 
 /** Shares linearizable reads among the lease, syncs and handshakes. At most one is in flight. */
 public final class Barriers {
-    /** Learns of each barrier that has passed. */
+    /** Learns of each barrier that has passed, with its start in {@link Host#leaseNanoTime}. */
     interface Listener {
         void onPassed(long startedAt);
     }
@@ -38,7 +38,7 @@ public final class Barriers {
 
     /** Returns the age of the barrier in flight, or 0. */
     long waited() {
-        return inFlight ? host.nanoTime() - startedAt : 0;
+        return inFlight ? host.leaseNanoTime() - startedAt : 0;
     }
 
     public boolean hasPassed(long barrier) {
@@ -52,7 +52,7 @@ public final class Barriers {
         }
         inFlight = true;
         long number = ++started;
-        startedAt = host.nanoTime();
+        startedAt = host.leaseNanoTime();
         host.readBarrier(deadline, success -> {
             inFlight = false;
             if (success) {

@@ -17,6 +17,11 @@ public interface Host {
 
     long nanoTime();
 
+    /** Returns the clock of this server's own lease; see {@link io.zab.concurrent.LeaseClock}. */
+    default long leaseNanoTime() {
+        return nanoTime();
+    }
+
     long wallMillis();
 
     /** Returns bytes that a client cannot guess. */

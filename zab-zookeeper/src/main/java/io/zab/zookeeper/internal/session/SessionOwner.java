@@ -64,7 +64,7 @@ public final class SessionOwner {
         this.window = new WriteWindow(timing);
         this.barriers = new Barriers(host, Math.max(BARRIER_DEADLINE_MIN, timing.sessionMax() / 2), startedAt -> {
             renew(startedAt);
-            window.onBarrierPassed(host.nanoTime() - startedAt);
+            window.onBarrierPassed(host.leaseNanoTime() - startedAt);
             onBarrier.run();
         });
         this.transitions = new Transitions(host, outbox);
@@ -73,7 +73,7 @@ public final class SessionOwner {
         this.running = new PausableClock(now, timing.pause());
         this.serving = new PausableClock(now, timing.pause());
         this.leader = new LeaderDuties(host, timing, outbox, suspicions, this::state);
-        this.leaseStart = now - timing.sessionMax();
+        this.leaseStart = host.leaseNanoTime() - timing.sessionMax();
     }
 
     public long id() {
@@ -126,7 +126,7 @@ public final class SessionOwner {
 
     /** Returns whether the session's client may be sent anything now. If not, a barrier will try to renew the lease. */
     public boolean maySend(OwnedSession session) {
-        if (host.nanoTime() - leaseStart < Timing.lease(session.timeout())) {
+        if (leaseAge() < Timing.lease(session.timeout())) {
             return true;
         }
         if (state.sessions().suspicionOf(id) == 0) {
@@ -135,7 +135,10 @@ public final class SessionOwner {
         return false;
     }
 
-    /** Renews the lease. The current state must include everything that any node had applied at {@code startedAt}. */
+    /**
+     * Renews the lease. The current state must include everything that any node had applied at {@code startedAt}, which is
+     * in {@link Host#leaseNanoTime}.
+     */
     public void renew(long startedAt) {
         if (state.sessions().suspicionOf(id) == 0 && startedAt - leaseStart >= 0) {
             leaseStart = startedAt;
@@ -150,9 +153,12 @@ public final class SessionOwner {
         long now = host.nanoTime();
         running.advance(now, true);
         // A slow barrier gives a lease that is already over, so this counts from its start.
-        serving.advance(
-                now, epoch != 0 && now - leaseStart < Math.max(Timing.lease(timing.sessionMin()), timing.pause()));
+        serving.advance(now, epoch != 0 && leaseAge() < Math.max(Timing.lease(timing.sessionMin()), timing.pause()));
         return now;
+    }
+
+    private long leaseAge() {
+        return host.leaseNanoTime() - leaseStart;
     }
 
     private long unconfirmed() {
@@ -259,7 +265,7 @@ public final class SessionOwner {
         return state.zxid() != renewedZxid
                 || !window.isEmpty()
                 || outbox.size() > 0
-                || host.nanoTime() - leaseStart + timing.tick() > timing.renewalGapMax(shortestTimeout);
+                || leaseAge() + timing.tick() > timing.renewalGapMax(shortestTimeout);
     }
 
     private void scheduleCheck(OwnedSession session) {

@@ -167,7 +167,7 @@ final class RunSupervisor {
         deadline = Long.MAX_VALUE;
         options.maxRunTime().ifPresent(limit -> {
             deadline = process.scheduler().now() + limit.toNanos();
-            hold.expireAt(deadline);
+            hold.expireAfter(limit);
             alarm = process.scheduler()
                     .at(deadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
         });

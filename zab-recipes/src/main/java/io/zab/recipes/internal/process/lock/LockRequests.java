@@ -194,8 +194,8 @@ public final class LockRequests implements FencedSemaphore {
             });
             hold = granted;
             if (maxHoldTime != null) {
+                granted.expireAfter(maxHoldTime);
                 long until = process.scheduler().now() + maxHoldTime.toNanos();
-                granted.expireAt(until);
                 holdAlarm = process.scheduler()
                         .at(until, () -> end(granted, "it reached its maximum hold time of " + maxHoldTime));
             }
