@@ -2,7 +2,7 @@ package io.zab.recipes.config;
 
 import java.util.concurrent.CompletableFuture;
 
-/** An ephemeral key that its node writes again in each new session. */
+/** An ephemeral key that its node writes again in each new session, and whenever the key is absent. */
 public interface Registration extends AutoCloseable {
     /**
      * Returns a future that completes with the revision of the first write. Failed writes are retried every second. The
@@ -13,7 +13,14 @@ public interface Registration extends AutoCloseable {
      */
     CompletableFuture<Long> registered();
 
-    /** Deletes the key, without waiting, unless any other write has replaced it. Further calls change nothing. */
+    /**
+     * Changes the registered value, and completes with the revision of a write that has it or a later one. If that write
+     * fails, the future fails with an {@link io.zab.OutcomeUnknownException}, and the registration keeps trying. A value
+     * that is too large changes nothing.
+     */
+    CompletableFuture<Long> update(byte[] value);
+
+    /** Deletes the key, without waiting, unless another writer has replaced it. Further calls change nothing. */
     @Override
     void close();
 }

@@ -26,7 +26,7 @@ public interface Txn {
      */
     Txn ifHeld(Hold hold);
 
-    /** Writes a permanent key. */
+    /** Writes a key like {@link ConfigStore#put}. */
     Txn put(String key, byte[] value);
 
     /** Writes a key that is deleted when this node's current session ends. It is not written again after that. */

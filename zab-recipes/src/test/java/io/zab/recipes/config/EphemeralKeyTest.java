@@ -4,6 +4,8 @@ import static io.zab.recipes.config.Values.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.ScriptedCluster;
@@ -225,5 +227,154 @@ class EphemeralKeyTest {
         register(owner, "a", "2").close();
         cluster.run();
         assertThat(watcher.calls).endsWith("a:2>-", "a:->1");
+    }
+
+    @Test
+    void openRegistrationReturnsEachTimeItsKeyIsAbsent() {
+        Registration running = register(owner, "a", "1");
+
+        register(other, "a", "2").close();
+        cluster.run();
+        cluster.await(other.delete("a"));
+        cluster.run();
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2", "a:2>-", "a:->1", "a:1>-", "a:->1");
+
+        running.close();
+        cluster.advance(PAST_EXPIRY);
+        assertThat(watcher.copy).isEmpty();
+    }
+
+    @Test
+    void openRegistrationReturnsAfterTheOtherOwnerHasDied() {
+        register(cluster.zab(3).config(), "a", "1");
+        register(owner, "a", "2");
+
+        cluster.node(2).connected = false;
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(watcher.calls).endsWith("a:2>-", "a:->1");
+    }
+
+    @Test
+    void openRegistrationReturnsIfASnapshotHasDroppedItsKey() throws Exception {
+        register(owner, "a", "1");
+        cluster.node(2).stalled = true;
+        cluster.await(other.delete("a"));
+
+        cluster.node(2).catchUpBySnapshot();
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->1");
+    }
+
+    @Test
+    void twoLiveOwnersDoNotOverwriteEachOther() {
+        register(owner, "a", "1");
+        register(other, "a", "2");
+        cluster.await(other.delete("a"));
+        cluster.run();
+        int records = cluster.logSize();
+
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(watcher.calls).hasSize(4);
+        assertThat(cluster.logSize()).isEqualTo(records);
+    }
+
+    @Test
+    void returningRegistrationDoesNotOverwriteALaterWrite() {
+        register(owner, "a", "1");
+
+        var unused = other.delete("a");
+        cluster.await(other.put("a", bytes("2")));
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->2");
+    }
+
+    @Test
+    void writesOfTheRegisteringProcessKeepTheKeyEphemeral() {
+        Registration registration = register(owner, "a", "1");
+
+        long revision = cluster.await(owner.put("a", bytes("2")));
+        cluster.await(owner.compareAndSet("a", revision, bytes("3")));
+        cluster.await(owner.txn().put("a", bytes("4")).put("b", bytes("4")).commit());
+        assertThat(cluster.await(owner.compareAndSet("a", revision, bytes("5"))))
+                .isFalse();
+        assertThat(cluster.await(other.history("a"))).hasSize(4).allMatch(Entry::isEphemeral);
+        loseSession();
+        assertThat(watcher.calls).endsWith("a:4>-", "a:->4");
+
+        var unused = owner.put("a", bytes("6"));
+        registration.close();
+        cluster.run();
+        assertThat(watcher.copy).containsOnlyKeys("b");
+    }
+
+    @Test
+    void rollbackOfAnOwnRegisteredKeyIsRefused() {
+        long revision = cluster.await(register(owner, "a", "1").registered());
+
+        assertThatThrownBy(() -> cluster.await(owner.rollback("a", revision, revision)))
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("Registration.update");
+    }
+
+    @Test
+    void putAfterTheCloseOfARegistrationIsPermanent() {
+        register(owner, "a", "1").close();
+        cluster.await(owner.put("a", bytes("2")));
+
+        loseSession();
+
+        assertThat(watcher.calls).endsWith("a:->2");
+    }
+
+    @Test
+    void updatedValueIsEphemeralAndReturnsInTheNextSession() {
+        Registration registration = register(owner, "a", "1");
+
+        long revision = cluster.await(registration.update(bytes("2")));
+        assertThat(cluster.await(other.get("a")).orElseThrow().revision()).isEqualTo(revision);
+        loseSession();
+        registration.close();
+        cluster.run();
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2", "a:2>-", "a:->2", "a:2>-");
+        assertThatThrownBy(registration.update(bytes("3"))::join).hasCauseInstanceOf(NotAppliedException.class);
+    }
+
+    @Test
+    void updateInAnOutageFailsAtItsDeadlineAndIsWrittenLater() {
+        Registration registration = register(owner, "a", "1");
+        cluster.node(2).connected = false;
+
+        assertThatThrownBy(() -> cluster.await(registration.update(bytes("2"))))
+                .hasCauseInstanceOf(OutcomeUnknownException.class);
+        loseSession();
+
+        assertThat(watcher.calls).endsWith("a:->2");
+    }
+
+    @Test
+    void lastOfSeveralUpdatesAndPutsStaysRegistered() {
+        Registration registration = owner.register("a", bytes("1"));
+        var unusedFirst = registration.update(bytes("2"));
+        var unusedPut = owner.put("a", bytes("3"));
+        cluster.await(registration.update(bytes("4")));
+
+        loseSession();
+
+        assertThat(watcher.calls).endsWith("a:4>-", "a:->4");
+    }
+
+    @Test
+    void updateBeyondThePayloadLimitKeepsTheEarlierValue() {
+        Registration registration = register(owner, "a", "1");
+
+        assertThatThrownBy(registration.update(new byte[1 << 20])::join).hasMessageContaining("limit");
+        loseSession();
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->1");
     }
 }

@@ -4,10 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.Storage;
 import io.zab.ZabNode;
@@ -19,12 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 class SettingTest {
@@ -54,53 +47,47 @@ class SettingTest {
 
     @Test
     @ZabCluster(nodes = 1)
-    void warnsOnlyIfTextAndBinaryCodecsAreMixed(TestCluster<Coordination> cluster) throws Exception {
-        ConfigStore config = cluster.get(1).inNamespace("shop").config();
-        config.as(TextCodecs.longs()).put("text", 10_000_000L).get();
-        config.as(Codec.longs()).put("number", 10_000_000L).get();
-        config.as(Codec.strings()).put("name", "shop").get();
-        config.as(TextCodecs.longs()).put("typed", 10_000_000L).get();
-        config.as(TextCodecs.longs()).put("watched", 10_000_000L).get();
-        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        Level before = logger.getLevel();
-        logger.setLevel(Level.WARN);
-        try {
-            config.setting("text", TextCodecs.longs(), 1L).get();
-            config.setting("number", Codec.longs(), 1L).get();
-            config.setting("name", Codec.strings(), "").get();
+    void binaryCodecKeepsItsLastGoodValueIfAnOperatorTypesText(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Setting<Long> limit = zab.config().setting("limit", Codec.longs(), 5L);
+        zab.config().as(Codec.longs()).put("limit", 1000L).get();
 
-            config.setting("text", Codec.longs(), 1L).get();
-            config.as(Codec.longs()).get("typed").get();
-            config.as(Codec.longs()).get("typed").get();
-            CompletableFuture<Long> watched = new CompletableFuture<>();
-            try (Watch watch = config.watch("watched", new Watcher() {
-                @Override
-                public void onReset(List<Entry> entries) {
-                    watched.complete(entries.get(0).value(Codec.longs()));
-                }
-
-                @Override
-                public void onChanges(List<Change> changes) {}
-            })) {
-                watched.get(1, TimeUnit.MINUTES);
-            }
-            config.setting("name", TextCodecs.strings(), "").get();
-        } finally {
-            logger.setLevel(before);
-            logger.detachAppender(log);
+        for (String text : List.of(
+                "10000000", "-1000000", "100000\r\n", " 1000000", "1,000.25", "30000 ms", "1.5e+006", "disabled")) {
+            put(zab, text);
+            assertThat(limit.get()).as(text).isEqualTo(1000);
+            assertThat(limit.error().orElseThrow()).hasMessageContaining("TextCodecs");
         }
+    }
 
-        assertThat(log.list)
-                .map(ILoggingEvent::getFormattedMessage)
-                .filteredOn(line -> line.contains("misread"))
-                .satisfiesExactly(
-                        line -> assertThat(line).contains("text\"", "Use TextCodecs"),
-                        line -> assertThat(line).contains("typed\"", "Use TextCodecs"),
-                        line -> assertThat(line).contains("watched\"", "Use TextCodecs"),
-                        line -> assertThat(line).contains("name\"", "Codec.strings()"));
+    record Count(int value) {}
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void typedReadFailsIfTextAndBinaryCodecsAreMixed(TestCluster<Coordination> cluster) throws Exception {
+        ConfigStore config = cluster.get(1).inNamespace("shop").config();
+        config.as(TextCodecs.longs()).put("long", 10_000_000L).get();
+        config.as(TextCodecs.longs()).put("int", 1000L).get();
+        config.as(Codec.strings()).put("name", "shop").get();
+
+        assertThatThrownBy(() -> config.as(Codec.longs()).get("long").get()).hasMessageContaining("TextCodecs");
+        assertThatThrownBy(
+                        () -> config.as(Codec.records(Count.class)).get("int").get())
+                .hasMessageContaining("TextCodecs");
+        assertThatThrownBy(() -> config.as(TextCodecs.strings()).get("name").get())
+                .hasMessageContaining("Codec.strings()");
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void binaryValueReadsAlthoughItsBytesArePrintable(TestCluster<Coordination> cluster) throws Exception {
+        ConfigStore config = cluster.get(1).config();
+        Setting<Long> id = config.setting("id", Codec.longs(), 5L);
+
+        for (long value : List.of(0x4142434445464748L, Double.doubleToLongBits(12.2), 0x31L, -1L, 0x2020202020202020L)) {
+            config.as(Codec.longs()).put("id", value).get();
+            assertThat(id.get()).isEqualTo(value);
+        }
     }
 
     @Test

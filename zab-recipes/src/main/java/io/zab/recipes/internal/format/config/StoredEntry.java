@@ -9,32 +9,20 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The public view of a {@link Version}. Two are equal if they have the same key and revision. */
 public final class StoredEntry implements Entry {
     private final String key;
     private final Version version;
-    private final BiConsumer<Codec<?>, byte[]> onDecode;
 
     StoredEntry(String key, Version version) {
-        this(key, version, (codec, bytes) -> {});
-    }
-
-    private StoredEntry(String key, Version version, BiConsumer<Codec<?>, byte[]> onDecode) {
-        this.onDecode = onDecode;
         this.key = key;
         this.version = version;
     }
 
     public StoredEntry withKey(String other) {
-        return new StoredEntry(other, version, onDecode);
-    }
-
-    /** Returns an equal entry that reports each codec which has decoded it. The listener must not change the bytes. */
-    public StoredEntry onDecode(BiConsumer<Codec<?>, byte[]> listener) {
-        return new StoredEntry(key, version, listener);
+        return new StoredEntry(other, version);
     }
 
     @Override
@@ -50,9 +38,7 @@ public final class StoredEntry implements Entry {
     @Override
     public <T> T value(Codec<T> codec) {
         try {
-            T decoded = codec.decode(value());
-            onDecode.accept(codec, version.value());
-            return decoded;
+            return ValueDecoder.decode(codec, value());
         } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(
                     "Cannot decode revision " + revision() + " of key " + Checks.quote(key) + ": " + e

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.process.config;
 
 import io.zab.Codec;
+import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
@@ -40,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigHandle implements ConfigStore {
     private final RecipeProcess process;
     final KeyReads keys;
-    final CodecWarnings warnings = new CodecWarnings();
     private final Watches watches;
     private final Registrations registrations;
     private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
@@ -50,16 +50,13 @@ public final class ConfigHandle implements ConfigStore {
     public ConfigHandle(RecipeProcess process) {
         this.process = process;
         this.keys = process.views().keys();
-        this.watches = new Watches(process, keys, warnings);
+        this.watches = new Watches(process, keys);
         this.registrations = new Registrations(process);
     }
 
     @Override
     public CompletableFuture<Optional<Entry>> get(String key) {
-        return read(
-                Checks.name("key", key),
-                new Query.Versions(key, 1),
-                view -> view.get(key).map(warnings::checked));
+        return read(Checks.name("key", key), new Query.Versions(key, 1), view -> view.get(key));
     }
 
     @Override
@@ -68,7 +65,7 @@ public final class ConfigHandle implements ConfigStore {
         if (refusal != null || process.isClosed()) {
             return ZabFuture.failed(refusal != null ? refusal.toException() : process.closedException());
         }
-        return keys.getLocal(key, view -> view.get(key).map(warnings::checked));
+        return keys.getLocal(key, view -> view.get(key));
     }
 
     @Override
@@ -78,15 +75,12 @@ public final class ConfigHandle implements ConfigStore {
         return read(
                 Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
                 new Query.Entries(prefix, afterKey, max),
-                view -> warnings.checked(view.list(prefix, afterKey, max)));
+                view -> view.list(prefix, afterKey, max));
     }
 
     @Override
     public CompletableFuture<List<Entry>> history(String key) {
-        return read(
-                Checks.name("key", key),
-                new Query.Versions(key, Limits.KEY_VERSIONS),
-                view -> warnings.checked(view.history(key)));
+        return read(Checks.name("key", key), new Query.Versions(key, Limits.KEY_VERSIONS), view -> view.history(key));
     }
 
     /** See {@link KeyReads#read}. */
@@ -99,6 +93,9 @@ public final class ConfigHandle implements ConfigStore {
         Refusal refusal = Checks.first(Checks.name("key", key), Checks.value(value));
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
+        }
+        if (registrations.has(key)) {
+            return commit(List.of(new Operation.Put(key, value, false)), Long.class::cast);
         }
         byte[] record = PlainPut.encode(key, value);
         return process.operation(completion -> process.proposeOrWait(record, completion), Long.class::cast);
@@ -118,19 +115,35 @@ public final class ConfigHandle implements ConfigStore {
 
     @Override
     public CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision) {
+        Refusal refusal = Checks.name("key", key);
+        if (refusal == null && registrations.has(key)) {
+            return ZabFuture.failed(new NotAppliedException("Not applied: this process has registered the key "
+                    + Checks.quote(key) + ", and a rollback would make it permanent. Use Registration.update"));
+        }
         return process.submit(
-                Checks.name("key", key),
-                new ConfigCommand.Rollback(key, toRevision, expectedRevision),
-                Long.class::isInstance);
+                refusal, new ConfigCommand.Rollback(key, toRevision, expectedRevision), Long.class::isInstance);
     }
 
     private <T> CompletableFuture<T> commit(List<Operation> operations, Function<Object, T> mapping) {
         Refusal refusal = ConfigCommand.check(operations);
+        if (refusal == null && operations.stream().anyMatch(this::putsRegisteredKey)) {
+            List<Operation> ephemeral = operations.stream()
+                    .map(each -> each instanceof Operation.Put put && putsRegisteredKey(put)
+                            ? new Operation.Put(put.key(), put.value().clone(), true)
+                            : each)
+                    .toList();
+            return process.operation(
+                    completion -> commitInSession(ephemeral, registrations.adopting(ephemeral, completion)), mapping);
+        }
         if (refusal != null
                 || operations.stream().noneMatch(each -> each instanceof Operation.Put put && put.ephemeral())) {
             return process.submit(refusal, new ConfigCommand.Commit(0, operations), mapping);
         }
         return process.operation(completion -> commitInSession(operations, completion), mapping);
+    }
+
+    private boolean putsRegisteredKey(Operation operation) {
+        return operation instanceof Operation.Put put && registrations.has(put.key());
     }
 
     private void commitInSession(List<Operation> operations, RecipeHost.Completion completion) {

@@ -9,6 +9,7 @@ import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.config.ValueDecoder;
 import io.zab.recipes.internal.format.config.Version;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -155,10 +156,7 @@ final class LiveSetting<T> implements Setting<T> {
         if (entry.isEmpty()) {
             return defaultValue;
         }
-        byte[] bytes = entry.get().value();
-        T value = Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
-        store.warnings.check(key, codec, bytes);
-        return value;
+        return Objects.requireNonNull(ValueDecoder.decode(codec, entry.get().value()), "the codec returned null");
     }
 
     private void report(long revision, Exception error) {

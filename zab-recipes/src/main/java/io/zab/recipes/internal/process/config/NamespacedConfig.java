@@ -62,7 +62,7 @@ public final class NamespacedConfig implements ConfigStore {
         return store.read(
                 Checks.name("key", full),
                 new Query.Versions(full, 1),
-                view -> view.get(full).map(store.warnings::checked).map(this::local));
+                view -> view.get(full).map(this::local));
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class NamespacedConfig implements ConfigStore {
         return store.read(
                 Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
                 new Query.Entries(start, after, max),
-                view -> local(store.warnings.checked(view.list(start, after, max))));
+                view -> local(view.list(start, after, max)));
     }
 
     @Override
@@ -86,7 +86,7 @@ public final class NamespacedConfig implements ConfigStore {
         return store.read(
                 Checks.name("key", full),
                 new Query.Versions(full, Limits.KEY_VERSIONS),
-                view -> local(store.warnings.checked(view.history(full))));
+                view -> local(view.history(full)));
     }
 
     @Override

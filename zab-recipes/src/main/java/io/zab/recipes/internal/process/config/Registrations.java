@@ -1,14 +1,24 @@
 package io.zab.recipes.internal.process.config;
 
 import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
 import io.zab.PayloadTooLargeException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Registration;
+import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.process.Outbox;
+import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.SessionTask;
 import io.zab.recipes.internal.process.SharedResult;
@@ -19,23 +29,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ephemeral keys that one process writes again in each new session. */
+/**
+ * The ephemeral keys that one process writes again in each new session, and whenever they are absent. The latter write
+ * requires that the key is still absent, so two owners do not overwrite each other.
+ */
 final class Registrations implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RecipeProcess process;
     private final Set<Key> keys = new LinkedHashSet<>();
-    /** The open registrations of each key, oldest first. */
-    private final Map<String, List<Key>> byKey = new TreeMap<>();
+    /** The open registrations of each key, oldest first. The monitor guards the lists. */
+    private final Map<String, List<Key>> byKey = new ConcurrentHashMap<>();
 
     private long count;
 
@@ -56,6 +70,60 @@ final class Registrations implements StateListener {
         }
     }
 
+    /** Returns whether the key has an open registration. Any thread. */
+    boolean has(String key) {
+        return byKey.containsKey(key);
+    }
+
+    private @Nullable Key latestOf(String key) {
+        List<Key> open = byKey.get(key);
+        return open == null ? null : open.get(open.size() - 1);
+    }
+
+    /** Returns a completion after which the registrations have the values that the transaction wrote. Any thread. */
+    RecipeHost.Completion adopting(List<Operation> operations, RecipeHost.Completion completion) {
+        List<Consumer<Boolean>> outcomes = new ArrayList<>();
+        process.runLocked(() -> operations.forEach(operation -> {
+            if (operation instanceof Operation.Put put) {
+                Key latest = latestOf(put.key());
+                if (latest != null) {
+                    outcomes.add(latest.beginPut(put.value()));
+                }
+            }
+        }));
+        return (result, failure) -> {
+            outcomes.forEach(outcome -> outcome.accept(result instanceof Long));
+            completion.complete(result, failure);
+        };
+    }
+
+    @Override
+    public void afterRecord() {
+        ConfigView.Revision changed = keys.isEmpty() ? null : process.views().keys().lastRevision();
+        if (changed != null) {
+            for (ConfigView.KeyChange change : changed.changes()) {
+                if (!change.after().present()) {
+                    onAbsent(change.key());
+                }
+            }
+        }
+    }
+
+    @Override
+    public void afterRestore() {
+        if (process.views().restoresAnswers()) {
+            List.copyOf(keys).forEach(Key::checkPresence);
+        }
+    }
+
+    private void onAbsent(String key) {
+        Key latest = latestOf(key);
+        if (latest != null) {
+            latest.missing = true;
+            latest.write();
+        }
+    }
+
     @Override
     public void onSession() {
         List.copyOf(keys).forEach(Key::write);
@@ -69,10 +137,23 @@ final class Registrations implements StateListener {
     private final class Key implements Registration {
         private final long id;
         private final String key;
-        private final byte[] value;
+        private final Runnable onServerChange = this::checkPresence;
         private final SharedResult<Long> registered = new SharedResult<>(process);
-        /** The session of the last successful write; 0 before the first one, and -1 if it was replaced. */
+        private byte[] value;
+        /** Orders the calls that change the value, because a put sets it only when it completes. */
+        private long edits;
+
+        private long valueEdit;
+        /** The result of the updates that no write has carried yet. */
+        private @Nullable SharedResult<Long> updated;
+        /** The session of the last successful write; 0 before the first one. */
         private long writtenIn;
+        /** Whether the value must be written whatever the key has. */
+        private boolean changed;
+        /** Whether the key may be absent. */
+        private boolean missing;
+        /** Whether a transaction may have written the key. Its version then has no registration's id. */
+        private boolean unmarked;
 
         private boolean proposed;
         private boolean writing;
@@ -86,15 +167,13 @@ final class Registrations implements StateListener {
             this.value = value;
         }
 
-        /** Writes the key, unless it has been written in the current session. */
+        /** Writes the key, unless the current session has written its value and the key has not been absent since. */
         void write() {
-            if (writing
-                    || !keys.contains(this)
-                    || (isWritten() && writtenIn == process.session().id())) {
-                return;
+            boolean current = isWritten() && writtenIn == process.session().id() && !changed && !missing;
+            if (!writing && !current && keys.contains(this)) {
+                writing = true;
+                SessionTask.run(process, this::propose, this::retry);
             }
-            writing = true;
-            SessionTask.run(process, this::propose, this::retry);
         }
 
         private boolean isWritten() {
@@ -107,28 +186,88 @@ final class Registrations implements StateListener {
                 return true;
             }
             proposed = true;
-            ConfigCommand command = new ConfigCommand.Register(session, id, key, value);
-            inFlight = true;
-            boolean accepted = process.tryPropose(Records.encode(command), (result, failure) -> {
+            boolean onlyIfAbsent = writtenIn == session && !changed;
+            unmarked |= onlyIfAbsent;
+            ConfigCommand command = onlyIfAbsent
+                    ? new ConfigCommand.Commit(
+                            session, List.of(new Operation.IfRevision(key, 0), new Operation.Put(key, value, true)))
+                    : new ConfigCommand.Register(session, id, key, value);
+            SharedResult<Long> updates = updated;
+            inFlight = process.tryPropose(Records.encode(command), (result, failure) -> {
                 inFlight = false;
                 if (result instanceof Long revision) {
-                    onWritten(session, revision);
+                    onWritten(session, revision, updates);
+                } else if (result instanceof Boolean) {
+                    writing = false; // Another writer has the key.
+                    write();
                 } else if (endedBecause != null) {
                     registered.fail(endedBecause);
+                    failUpdates(updates, new OutcomeUnknownException(endedBecause.getMessage()));
                 } else {
-                    retry(result instanceof Refusal refusal ? refusal.toException() : Objects.requireNonNull(failure));
+                    Throwable cause =
+                            result instanceof Refusal refusal ? refusal.toException() : Objects.requireNonNull(failure);
+                    changed |= !onlyIfAbsent;
+                    missing = true;
+                    failUpdates(updates, stillTrying(cause));
+                    retry(cause);
                 }
             });
-            inFlight &= accepted;
-            return accepted;
+            if (inFlight) {
+                updated = null;
+                changed = false;
+                missing = false;
+            }
+            return inFlight;
         }
 
-        private void onWritten(long session, long revision) {
+        private void onWritten(long session, long revision, @Nullable SharedResult<Long> updates) {
+            boolean first = !isWritten();
             writing = false;
             writtenIn = session;
             warned = false;
             registered.complete(revision);
-            write(); // The session may have changed meanwhile.
+            if (updates != null) {
+                updates.complete(revision);
+            }
+            if (first) {
+                follow();
+            }
+            write(); // The session or the value may have changed meanwhile.
+        }
+
+        private Query.Versions query() {
+            return new Query.Versions(key, 1);
+        }
+
+        /** Lets a client's server report the changes of the key. */
+        private void follow() {
+            try {
+                if (keys.contains(this)) {
+                    process.views().follow(query(), onServerChange);
+                }
+            } catch (LimitExceededException e) {
+                process.scheduler().after(RETRY_NANOS, this::follow);
+            }
+        }
+
+        void checkPresence() {
+            Answer answer = process.views().followed(query());
+            if (answer.refusal() == null
+                    && answer.all(View.KeyVersion.class)
+                            .noneMatch(each -> each.version().present())) {
+                onAbsent(key);
+            }
+        }
+
+        private OutcomeUnknownException stillTrying(Throwable cause) {
+            return new OutcomeUnknownException("The new value of key " + Checks.quote(key)
+                    + " may not be stored yet, and the registration keeps trying. Cause: " + cause.getMessage());
+        }
+
+        private void failUpdates(@Nullable SharedResult<Long> updates, Throwable cause) {
+            if (updates != null) {
+                updates.fail(cause);
+            }
         }
 
         private void retry(Throwable failure) {
@@ -138,6 +277,8 @@ final class Registrations implements StateListener {
                 LOG.warn("Cannot register key {}: {}", Checks.quote(key), failure.getMessage());
                 end(failure);
             } else if (!process.isClosed()) {
+                failUpdates(updated, stillTrying(failure));
+                updated = null;
                 if (failure instanceof LimitExceededException) {
                     registered.failWaiting(failure); // The waiting caller may be the one that would free the memory.
                 }
@@ -159,27 +300,72 @@ final class Registrations implements StateListener {
             if (!inFlight) {
                 registered.fail(why);
             }
+            failUpdates(updated, why);
+            process.views().unfollow(query(), onServerChange);
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
-                process.outbox()
-                        .send(Records.encode(new ConfigCommand.Unregister(key, id)), failure -> restoreEarlier());
+                unregister(id);
+            }
+            if (unmarked) {
+                unregister(0);
+            }
+            // An earlier registration of this process takes over what this one has not done.
+            if (!process.isClosed() && (missing || inFlight || !isWritten())) {
+                onAbsent(key);
             }
         }
 
-        /** This registration may have replaced an earlier one of this process, which is still open. */
-        private void restoreEarlier() {
-            if (process.isClosed() || !isWritten()) {
-                return;
-            }
-            byKey.getOrDefault(key, List.of()).stream()
-                    .reduce((earlier, later) -> later)
-                    .filter(latest -> latest.id - id < 0)
-                    .ifPresent(Key::rewrite);
+        private void unregister(long registration) {
+            process.outbox().send(Records.encode(new ConfigCommand.Unregister(key, registration)), Outbox.Waiter.NONE);
         }
 
-        private void rewrite() {
-            writtenIn = -1;
-            write();
+        /** Returns the action for the end of a put, which is told whether the put was applied. */
+        Consumer<Boolean> beginPut(byte[] next) {
+            long edit = ++edits;
+            unmarked = true;
+            return applied -> {
+                if (endedBecause != null && !process.isClosed()) {
+                    unregister(0); // The put may have waited for a session until after the close.
+                } else if (applied && edit > valueEdit) {
+                    valueEdit = edit;
+                    value = next;
+                    changed |= inFlight; // That write has the earlier value.
+                } else if (applied) {
+                    changed = true; // The put has overwritten a later update.
+                    write();
+                }
+            };
+        }
+
+        @Override
+        public CompletableFuture<Long> update(byte[] next) {
+            Refusal refusal = Checks.value(next);
+            if (refusal != null) {
+                return ZabFuture.failed(refusal.toException());
+            }
+            byte[] copy = next.clone();
+            int bytes = Records.encode(new ConfigCommand.Register(0, id, key, copy)).length;
+            int limit = process.settings().payloadBytesMax().getAsInt();
+            if (bytes > limit) {
+                return ZabFuture.failed(new PayloadTooLargeException("Not applied: the request has " + bytes
+                        + " bytes, and the limit is " + limit + ". Register a smaller value"));
+            }
+            return process.callLocked(() -> {
+                if (endedBecause != null) {
+                    return ZabFuture.failed(
+                            process.isClosed()
+                                    ? process.closedException()
+                                    : new NotAppliedException("Not applied: the registration of key "
+                                            + Checks.quote(key) + " has ended. Register the key again"));
+                }
+                valueEdit = ++edits;
+                value = copy;
+                changed = true;
+                SharedResult<Long> result = updated == null ? new SharedResult<>(process) : updated;
+                updated = result;
+                write();
+                return result.subscribe();
+            });
         }
 
         @Override

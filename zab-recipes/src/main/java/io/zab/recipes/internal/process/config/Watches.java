@@ -39,13 +39,11 @@ final class Watches implements StateListener {
 
     private final RecipeProcess process;
     private final KeyReads keys;
-    private final CodecWarnings warnings;
     private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
     /** Every cursor has been notified of the changes under its prefix up to this zxid. */
     private volatile long checked;
 
-    Watches(RecipeProcess process, KeyReads keys, CodecWarnings warnings) {
-        this.warnings = warnings;
+    Watches(RecipeProcess process, KeyReads keys) {
         this.process = process;
         this.keys = keys;
         process.observe(this);
@@ -257,7 +255,7 @@ final class Watches implements StateListener {
             if (watcher instanceof ViewWatcher direct) {
                 return () -> direct.onReset(view);
             }
-            List<Entry> entries = warnings.checked(view.list(prefix, "", Integer.MAX_VALUE));
+            List<Entry> entries = view.list(prefix, "", Integer.MAX_VALUE);
             return () -> watcher.onReset(entries);
         }
 
@@ -265,8 +263,7 @@ final class Watches implements StateListener {
             if (watcher instanceof ViewWatcher direct) {
                 return () -> direct.onRevision(row);
             }
-            List<Change> changes =
-                    row.under(prefix).stream().map(warnings::checked).toList();
+            List<Change> changes = List.copyOf(row.under(prefix));
             return () -> watcher.onChanges(changes);
         }
 

@@ -1,0 +1,47 @@
+package io.zab.recipes.internal.format.config;
+
+import io.zab.Codec;
+import io.zab.recipes.config.TextCodecs;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** Decodes a key's value, and fails where one of zab's binary codecs would misread text, or the reverse. */
+public final class ValueDecoder {
+    /** Binary data is often printable, so these match only what an operator types: 1 in 10^7 random longs at most. */
+    private static final Pattern NUMBER = Pattern.compile("\\s*+[+-]?[\\d.][\\d.,_]*+([eE][+-]?\\d++)?\\s*+");
+
+    private static final Pattern AMOUNT_OR_WORD =
+            Pattern.compile("\\s*+([+-]?[\\d.,_]++ ?[a-zA-Z%]{1,3}|[A-Z]?[a-z]++)\\s*+");
+
+    private ValueDecoder() {}
+
+    public static <T> T decode(Codec<T> codec, byte[] bytes) throws IOException {
+        T value = codec.decode(bytes);
+        Class<?> type = codec.getClass();
+        if (type.getPackageName().equals(Codec.class.getPackageName()) && isTypedText(bytes)) {
+            throw new IOException("the value is text, but the codec is binary. Use TextCodecs for such a value");
+        }
+        if (hasLengthPrefix(bytes) && type.getEnclosingClass() == TextCodecs.class) {
+            throw new IOException("the value is binary, as from Codec.strings(), but the codec is one of TextCodecs");
+        }
+        return value;
+    }
+
+    private static boolean isTypedText(byte[] bytes) {
+        for (byte each : bytes) {
+            if (each < '\t') {
+                return false;
+            }
+        }
+        String text = new String(bytes, StandardCharsets.US_ASCII);
+        // Fewer bytes than those of an int match by chance too often.
+        return (bytes.length >= Integer.BYTES && NUMBER.matcher(text).matches())
+                || (bytes.length >= Long.BYTES && AMOUNT_OR_WORD.matcher(text).matches());
+    }
+
+    private static boolean hasLengthPrefix(byte[] bytes) {
+        return bytes.length >= Integer.BYTES && ByteBuffer.wrap(bytes).getInt() == bytes.length - Integer.BYTES;
+    }
+}
