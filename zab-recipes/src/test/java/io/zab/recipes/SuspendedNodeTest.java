@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
@@ -165,5 +166,15 @@ class SuspendedNodeTest {
 
         cluster.node(bad).admin().repair(PeerId.of(bad), PeerId.of(good), WAIT).get();
         assertThat(setting.get()).isEqualTo("new");
+    }
+
+    @Test
+    void settingThatHasNoValueYetFailsInsteadOfGivingItsDefault() throws Exception {
+        cluster.get(good).config().put("key", Codec.strings().encode("stored")).get();
+        suspend();
+
+        var setting = cluster.get(bad).config().setting("key", Codec.strings(), "default");
+
+        assertThatThrownBy(setting::get).isInstanceOf(NotAppliedException.class);
     }
 }

@@ -41,7 +41,10 @@ public interface ConfigStore {
      */
     CompletableFuture<List<Entry>> history(String key);
 
-    /** Writes a key, and completes with the new revision. An ephemeral key becomes permanent. */
+    /**
+     * Writes a key, and completes with the new revision. The key is permanent, unless this process has an open {@linkplain
+     * #register registration} of it, which then gets the value.
+     */
     CompletableFuture<Long> put(String key, byte[] value);
 
     /** Deletes a key. Completes with false if it did not exist. */
@@ -60,7 +63,7 @@ public interface ConfigStore {
      * @param toRevision a revision from {@link #history}
      * @param expectedRevision the key's current revision; 0 if it is deleted
      * @return completes with false if the key has another revision. Fails with a {@link NotAppliedException} if {@code
-     *     toRevision} is not in the history
+     *     toRevision} is not in the history, or if this process has registered the key
      */
     CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision);
 
@@ -87,8 +90,8 @@ public interface ConfigStore {
 
     /**
      * Keeps an ephemeral key in the store while this node is alive, for service discovery. The key is deleted when the
-     * node's session ends, and written again in each new session. Within a session, it is not written again if another
-     * writer replaces or deletes it.
+     * node's session ends, and written again in each new session. If another writer replaces it, it returns once the
+     * key is absent.
      *
      * @throws IllegalArgumentException if the key is empty
      * @throws LimitExceededException if the key or the value is too large

@@ -17,8 +17,6 @@ import java.util.function.Supplier;
  * good one stays in effect. A node that starts later finds that value in the key's {@linkplain ConfigStore#history
  * history}.
  *
- * <p>After a first read has failed, the node's other settings do not wait until a first read succeeds again.
- *
  * @param <T> the type of the value, which should be immutable because all callers share it
  */
 public interface Setting<T> extends Supplier<T> {
@@ -26,13 +24,14 @@ public interface Setting<T> extends Supplier<T> {
      * Returns the value as this node has applied it, which includes this node's completed writes. On a node that is cut
      * off or closed, it may be stale.
      *
-     * <p>The first call waits for a linearizable read, so that a node that is still starting does not return the default
-     * in place of the cluster's value. If that read fails, at the latest after the node's propose timeout, the call logs
-     * a warning and uses what the node has. Later calls never wait for another node.
+     * <p>The first call waits for a linearizable read, at most for the propose timeout. If that fails, a node that has
+     * caught up since its start uses the value that it has, and its other settings do not wait until a read succeeds
+     * again. Once a call has returned, later ones never wait for another node.
      *
      * @throws IllegalStateException if the node has not been started
      * @throws IllegalArgumentException on a client whose token does not permit the key
-     * @throws io.zab.NotAppliedException on a client that has lost its server before it received this key
+     * @throws io.zab.NotAppliedException if this process has not learned yet whether the key exists, as when it starts
+     *     without a quorum. Let it fail the request or the start, or call again
      */
     @Override
     T get();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -146,7 +149,7 @@ class SettingTest {
     }
 
     @Test
-    void givesTheDefaultWithoutAQuorumAndKeepsAnInterrupt() {
+    void failsUntilTheNodeHasCaughtUpAndKeepsAnInterrupt() {
         Coordination zab = Coordination.create();
         Setting<Integer> limit = limit(zab);
         try (ZabNode node = ZabNode.builder()
@@ -158,11 +161,39 @@ class SettingTest {
                 .mount(zab.mount())
                 .start()) {
             Thread.currentThread().interrupt();
-            assertThat(limit.get()).isEqualTo(10);
+            assertThatThrownBy(limit::get).isInstanceOf(NotAppliedException.class);
             assertThat(Thread.interrupted()).isTrue();
-            assertThat(limit.get()).isEqualTo(10);
-            assertThat(limit(zab).get()).isEqualTo(10);
+            assertThatThrownBy(limit::get)
+                    .isInstanceOf(NotAppliedException.class)
+                    .hasMessageContaining("\"limit\"");
+            assertThatThrownBy(limit::error).isInstanceOf(NotAppliedException.class);
+            assertThatThrownBy(limit(zab)::get).isInstanceOf(NotAppliedException.class);
             assertThat(node.status().ready()).isFalse();
+        }
+        assertThatThrownBy(limit::get).isInstanceOf(NodeClosedException.class);
+    }
+
+    @Test
+    @Tag("integration")
+    void outageGivesTheStoredValueOrFailsButNeverTheDefault() throws Exception {
+        try (var cluster = TestCluster.start(3, builder -> {
+            Coordination zab = Coordination.create();
+            builder.proposeTimeout(Duration.ofSeconds(4)).mount(zab.mount());
+            return zab;
+        })) {
+            put(cluster.get(1), "100");
+            cluster.kill(2);
+            cluster.kill(3);
+            assertThat(limit(cluster.get(1)).get()).isEqualTo(100);
+
+            cluster.kill(1);
+            cluster.start(1);
+            Setting<Integer> limit = limit(cluster.get(1));
+            assertThatThrownBy(limit::get).isInstanceOf(NotAppliedException.class);
+
+            cluster.start(2);
+            cluster.awaitReady(1);
+            assertThat(limit.get()).isEqualTo(100);
         }
     }
 

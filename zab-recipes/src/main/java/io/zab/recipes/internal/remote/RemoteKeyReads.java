@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.NotAppliedException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -65,25 +64,21 @@ final class RemoteKeyReads implements KeyReads {
         return false;
     }
 
-    /** A client has no copy of the key, so giving up would yield the default. */
+    /** A client has no copy of the key, so giving up would fail the call. */
     @Override
     public boolean mustAwaitFirstRead() {
         return process.host().notReadyReason() == null;
     }
 
-    /** A node that has been connected has every key, so a client that has had a server must not use the default either. */
+    @Override
+    public boolean hasConnected() {
+        return process.callLocked(process.views()::zxid) != 0;
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality") // The answer for an absent key may equal NONE.
-    public Runnable checkAfterFirstRead(String key) {
-        boolean hasConnected = process.callLocked(process.views()::zxid) != 0;
-        return () -> {
-            if (hasConnected && followed(key) == Answer.NONE) {
-                throw process.isClosed()
-                        ? process.closedException()
-                        : new NotAppliedException("This client has not received the setting " + Checks.quote(key)
-                                + ", because no server has answered. Try again, and keep settings in fields");
-            }
-        };
+    public boolean hasReceived(String key) {
+        return followed(key) != Answer.NONE;
     }
 
     @Override

@@ -212,6 +212,20 @@ public final class ConfigHandle implements ConfigStore {
         process.runLocked(() -> process.description().onSettingRejected(key, revision, error));
     }
 
+    /** Returns whether this process has been in touch with a quorum since its start. */
+    boolean hasCaughtUp() {
+        return process.host().hasCaughtUp() && keys.hasConnected();
+    }
+
+    /** Throws unless this process knows the key's value, or that it has none. */
+    void requireKnown(String key, String otherwiseBecause) {
+        if (!process.host().hasCaughtUp() || !keys.hasReceived(key)) {
+            process.requireOpen();
+            throw new NotAppliedException("This process has not received the setting " + Checks.quote(key)
+                    + " yet. Try again when it is ready. Cause: " + otherwiseBecause);
+        }
+    }
+
     boolean isSuspended() {
         return process.host().isSuspended();
     }

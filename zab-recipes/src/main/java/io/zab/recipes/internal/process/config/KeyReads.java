@@ -37,9 +37,14 @@ public interface KeyReads {
         return false;
     }
 
-    /** Returns the check to run after a setting's first read. It throws if the default would be a false answer. */
-    default Runnable checkAfterFirstRead(String key) {
-        return () -> {};
+    /** Returns false on a client that has never had a server. */
+    default boolean hasConnected() {
+        return true;
+    }
+
+    /** Returns false on a client that has had no answer for this followed key. */
+    default boolean hasReceived(String key) {
+        return true;
     }
 
     // ---- Watches; the caller holds the monitor

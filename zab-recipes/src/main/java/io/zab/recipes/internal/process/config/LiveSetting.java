@@ -11,6 +11,7 @@ import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.config.ValueDecoder;
 import io.zab.recipes.internal.format.config.Version;
+import io.zab.recipes.internal.process.RecipeProcess;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.util.List;
@@ -52,7 +53,9 @@ final class LiveSetting<T> implements Setting<T> {
     private final Codec<T> codec;
     private final T defaultValue;
     private final AtomicLong reportedRevision = new AtomicLong();
-    private volatile State<T> cached;
+    /** Null until the first value. */
+    private volatile @Nullable State<T> cached;
+
     private volatile boolean hasWaited;
 
     LiveSetting(ConfigHandle store, FirstReads firstReads, String key, Codec<T> codec, T defaultValue) {
@@ -61,7 +64,6 @@ final class LiveSetting<T> implements Setting<T> {
         this.key = key;
         this.codec = Objects.requireNonNull(codec, "codec");
         this.defaultValue = Objects.requireNonNull(defaultValue, "defaultValue");
-        this.cached = new State<>(Version.ABSENT, defaultValue, null);
     }
 
     @Override
@@ -80,46 +82,28 @@ final class LiveSetting<T> implements Setting<T> {
         if (hasWaited) {
             return;
         }
-        Runnable check = store.keys.checkAfterFirstRead(key);
-        boolean waited = readFirst();
-        check.run();
-        if (waited) {
-            hasWaited = true;
-        }
-    }
-
-    /** Returns false if an interrupt has ended the wait. */
-    private boolean readFirst() {
         CompletableFuture<?> read = store.get(key);
-        if (store.keys.mustAwaitFirstRead()) {
-            try {
+        try {
+            if (store.keys.mustAwaitFirstRead()) {
                 read.join();
-            } catch (CompletionException e) {
-                onFirstRead(e.getCause());
-            }
-        } else if (firstReads.failing) {
-            var unused = read.whenComplete((entry, failure) -> onFirstRead(failure));
-        } else {
-            try {
+            } else if (firstReads.failing && store.hasCaughtUp()) {
+                var unused = read.whenComplete((entry, failure) -> firstReads.failing = failure != null);
+                store.requireKnown(key, "no server has answered");
+            } else {
                 read.get();
-            } catch (ExecutionException e) {
-                onFirstRead(e.getCause());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
+                firstReads.failing = false;
             }
+        } catch (CompletionException | ExecutionException e) {
+            String cause = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
+            firstReads.failing = true;
+            store.requireKnown(key, cause);
+            LOG.warn("The setting {} may be stale: {}", Checks.quote(key), cause);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            store.requireKnown(key, "the thread was interrupted");
+            return;
         }
-        return true;
-    }
-
-    private void onFirstRead(@Nullable Throwable failure) {
-        firstReads.failing = failure != null;
-        if (failure != null) {
-            LOG.warn(
-                    "The setting {} may be stale or have its default until this node has caught up: {}",
-                    Checks.quote(key),
-                    failure.getMessage());
-        }
+        hasWaited = true;
     }
 
     private State<T> current() {
@@ -127,11 +111,18 @@ final class LiveSetting<T> implements Setting<T> {
         List<Version> stored = store.keys.versions(key);
         List<Version> versions = stored.isEmpty() ? List.of(Version.ABSENT) : stored;
         Reference.reachabilityFence(this); // See SettingSubscriptions.
-        if (store.isSuspended() || versions.get(0).equals(known.version())) {
+        if (store.isSuspended()) {
+            if (known == null) {
+                throw RecipeProcess.suspendedException();
+            }
+            return known;
+        }
+        if (known != null && versions.get(0).equals(known.version())) {
             return known;
         }
         // Only a full history can have dropped the last good value.
-        State<T> next = newestGood(versions, versions.size() < Limits.KEY_VERSIONS ? defaultValue : known.value());
+        T fallback = known == null || versions.size() < Limits.KEY_VERSIONS ? defaultValue : known.value();
+        State<T> next = newestGood(versions, fallback);
         cached = next;
         return next;
     }

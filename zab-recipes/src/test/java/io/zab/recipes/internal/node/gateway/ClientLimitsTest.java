@@ -92,10 +92,11 @@ class ClientLimitsTest {
     void newestRunnerRunsTheJobAfterABurstBeyondTheLimit() {
         cluster.await(client.zab.lock("lock").acquire());
         List<Integer> runs = new ArrayList<>();
+        JobOptions replacing = JobOptions.defaults().replaceRunner(true);
         client.wire.up().held = true;
         for (int i = 1; i <= 20; i++) {
             client.zab
-                    .job("job", Schedule.every(Duration.ofSeconds(1)), JobOptions.defaults())
+                    .job("job", Schedule.every(Duration.ofSeconds(1)), replacing)
                     .launchWith(withoutAThread(i, runs));
             cluster.run();
         }
