@@ -184,14 +184,14 @@ record ZabProperties(
      * The options of jobs and listeners. Their users read the environment, because they exist before this bean.
      *
      * @param enabled Whether this instance runs its ZabScheduled and ZabListener methods. It can send messages either way.
-     * @param requireDecorators Whether a call fails if a TaskDecorator fails. By default it runs without that decorator.
+     * @param requireDecorators Whether a call fails if a TaskDecorator fails. With false, it runs without that decorator.
      * @param rollbackAfterInterrupt Whether a transaction also rolls back if it begins while zab's interrupt is pending.
      * @param waitInCloseEvent Whether shutdown waits for running calls in the ContextClosedEvent, and so delays later
      *     listeners of that event.
      */
     record Tasks(
             @DefaultValue("true") boolean enabled,
-            @DefaultValue("false") boolean requireDecorators,
+            @DefaultValue("true") boolean requireDecorators,
             @DefaultValue("false") boolean rollbackAfterInterrupt,
             @DefaultValue("false") boolean waitInCloseEvent) {}
 
