@@ -8,6 +8,7 @@ import io.zab.embedded.OwnId;
 import io.zab.embedded.Standalone;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.backup.BackupPlan;
+import io.zab.embedded.internal.backup.EarlierBackups;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.Transport;
@@ -66,6 +67,7 @@ public final class NodeSettings {
         setNodeOptions();
         setLimits();
         readBackups();
+        preventBootstrapBesideBackups();
         if (!standalone) {
             network.read(values);
         }
@@ -300,6 +302,23 @@ public final class NodeSettings {
         values.count(Key.SNAPSHOT_TRANSACTIONS)
                 .ifPresent(transactions -> values.bytes(Key.SNAPSHOT_LOG_SIZE)
                         .ifPresent(bytes -> builder.snapshotEvery(transactions, bytes)));
+    }
+
+    /** An empty node cannot tell a first start from the loss of all volumes, unless the backups show it. */
+    private void preventBootstrapBesideBackups() {
+        if (backups == null || values.flag(Key.OBSERVER, false) || values.has(Key.CLUSTER_ID)) {
+            return;
+        }
+        EarlierBackups earlier =
+                EarlierBackups.find(backups, values.text(Key.CLUSTER).orElse("default"));
+        if (earlier == null) {
+            return;
+        }
+        // This also applies to a directory with files, which an earlier empty start or a quarantine may have left.
+        builder.joinOnly().settingNames(message -> values.replaceOptions(earlier.explainIn(message)));
+        if (standalone && dataDir != null && !hasData()) {
+            values.report(Key.DATA_DIR + " is " + dataDir + ": " + values.replaceOptions(earlier.describe()));
+        }
     }
 
     private void readBackups() {

@@ -146,6 +146,7 @@ final class ZookeeperServeCommand extends ServingCommand {
         }
         values.requireValid();
         ZkServer built = (tree == null ? server : server.importTree(tree)).build();
+        values.setDefault(Key.CLUSTER, ZookeeperNode.DEFAULT_CLUSTER);
         NodeSettings settings =
                 new NodeSettings(values, ZookeeperNode.builder(config, built), new TransportSettings(network));
         settings.checkBackupsOutside(config.nodeDir());

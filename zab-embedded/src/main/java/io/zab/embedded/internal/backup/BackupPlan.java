@@ -13,14 +13,18 @@ public record BackupPlan(Path directory, Duration interval, int keep) {
 
     /** Whether the backups would be in {@code other}, also through symbolic links. Neither has to exist. */
     public boolean isInside(Path other) {
-        // A share that hangs must not keep the node from starting.
         Path absolute = directory.toAbsolutePath();
         CompletableFuture<Path> resolved = new CompletableFuture<>();
-        Thread thread = new Thread(() -> resolved.complete(real(absolute)), "zab-backup-dir");
+        runBriefly(() -> resolved.complete(real(absolute)));
+        return resolved.getNow(absolute.normalize()).startsWith(real(other.toAbsolutePath()));
+    }
+
+    /** Waits only a few seconds for the task, because a share that hangs must not keep the node from starting. */
+    static void runBriefly(Runnable task) {
+        Thread thread = new Thread(task, "zab-backup-dir");
         thread.setDaemon(true);
         thread.start();
         Waiting.forEnd(thread, System.nanoTime() + RESOLVE_NANOS);
-        return resolved.getNow(absolute.normalize()).startsWith(real(other.toAbsolutePath()));
     }
 
     private static Path real(Path path) {

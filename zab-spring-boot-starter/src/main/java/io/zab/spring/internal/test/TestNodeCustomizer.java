@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -69,6 +70,11 @@ record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
                 && !binder.bind(DATA_DIR, String.class).isBound()) {
             sources.addLast(new MapPropertySource(NAME, Map.of(DATA_DIR, temporaryDirectory(context))));
             useFreeClientPort(context);
+            if (binder.bind("zab.backup.dir", String.class).isBound()) {
+                // The backups of an earlier run would keep an empty node with the same cluster name from starting.
+                sources.addLast(
+                        new MapPropertySource(NAME + "Cluster", Map.of("zab.cluster", "test-" + UUID.randomUUID())));
+            }
         }
     }
 

@@ -1,0 +1,127 @@
+package io.zab.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.StartException;
+import io.zab.testkit.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+@Tag("integration")
+class EarlierBackupsTest {
+    private static final Duration WAIT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path root;
+
+    private Path backUp(String cluster) throws IOException {
+        Path folder = root.resolve("backups").resolve(cluster + "-" + UUID.randomUUID());
+        Files.createFile(
+                Files.createDirectories(folder.resolve("node-3")).resolve("00000001-20300101T000000Z-3.backup"));
+        return folder;
+    }
+
+    private Properties settings(String data) {
+        Properties settings = new Properties();
+        settings.put("zab.cluster", "shop");
+        settings.put("zab.data-dir", root.resolve(data));
+        settings.put("zab.backup.dir", root.resolve("backups"));
+        return settings;
+    }
+
+    private Zab standalone(String data) {
+        Properties settings = settings(data);
+        settings.put("zab.standalone", "true");
+        return Zab.start(settings);
+    }
+
+    private Zab voter(int id, String peers, String data) {
+        Properties settings = settings(data);
+        settings.put("zab.id", id);
+        settings.put("zab.peers", peers);
+        settings.put("zab.tls.enabled", "false");
+        settings.put("zab.bootstrap-wait", "0s");
+        return Zab.start(settings);
+    }
+
+    private static String peers(int count) {
+        return FreePorts.addresses(count).values().stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    @Test
+    void emptyVoterCreatesNoClusterAtAnyStartUntilTheBackupsAreMovedAway() throws Exception {
+        Path folder = backUp("shop");
+        String peers = peers(1);
+        for (int start = 1; start <= 2; start++) {
+            try (Zab empty = voter(1, peers, "data")) {
+                while (!String.valueOf(empty.node().status().notReadyReason()).contains(folder.toString())) {
+                    assertThat(empty.node().admin().clusterId()).isNull();
+                    LockSupport.parkNanos(5_000_000);
+                }
+                assertThat(empty.node().status().notReadyReason())
+                        .contains("To start afresh", "zab.cluster")
+                        .doesNotContain("join-only");
+            }
+        }
+
+        Files.move(folder, root.resolve("archive"));
+        try (Zab fresh = voter(1, peers, "data")) {
+            assertThat(fresh.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void emptyVoterJoinsItsRunningCluster() throws Exception {
+        String peers = peers(3);
+        try (Zab first = voter(1, peers, "1");
+                Zab second = voter(2, peers, "2")) {
+            try (Zab third = voter(3, peers, "3")) {
+                third.node().awaitReady(WAIT);
+            }
+            second.counter("orders").addAndGet(7).get();
+            backUp("shop");
+
+            try (Zab replaced = voter(3, peers, "new")) {
+                replaced.node().awaitReady(WAIT);
+                assertThat(replaced.counter("orders").addAndGet(1).get()).isEqualTo(8);
+                assertThat(replaced.node().admin().clusterId())
+                        .isEqualTo(first.node().admin().clusterId());
+            }
+        }
+    }
+
+    @Test
+    void standaloneNodeStartsWithItsDataButNotWithout() throws Exception {
+        standalone("data").close();
+        backUp("shop");
+
+        assertThatThrownBy(() -> standalone("empty"))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("holds backups", "To start afresh");
+        assertThat(root.resolve("empty")).doesNotExist();
+        standalone("data").close();
+    }
+
+    @Test
+    void backupsOfOtherNamesAndEmptyFoldersPreventNothing() throws Exception {
+        backUp("shop-2");
+        backUp("my-shop");
+        Files.createDirectories(root.resolve("backups/shop-" + UUID.randomUUID() + "/node-1"));
+
+        try (Zab fresh = standalone("data")) {
+            assertThat(fresh.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+}
