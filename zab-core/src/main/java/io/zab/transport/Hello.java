@@ -70,8 +70,7 @@ public record Hello(
         String there = "peer " + theirs.peer;
         if (!mine.cluster.equals(theirs.cluster)) {
             return there + " belongs to cluster \"" + theirs.cluster + "\", but " + here + " belongs to \""
-                    + mine.cluster + "\". Correct the address, or give " + there + " cluster(\"" + mine.cluster
-                    + "\") or " + here + " cluster(\"" + theirs.cluster + "\")";
+                    + mine.cluster + "\". Correct the address, or " + adviseOnNames(mine, theirs);
         }
         if (theirs.peer.equals(mine.peer)) {
             return "both peers have the id " + mine.peer
@@ -88,6 +87,19 @@ public record Hello(
                     + " directories of the other";
         }
         return null;
+    }
+
+    /** Only an empty node can take another name, because a data directory records it. */
+    private static String adviseOnNames(Hello mine, Hello theirs) {
+        String renameTheirs = "peer " + theirs.peer + " cluster(\"" + mine.cluster + "\")";
+        String renameMine = "peer " + mine.peer + " cluster(\"" + theirs.cluster + "\")";
+        if (mine.formation != null && theirs.formation != null) {
+            return "decide which of the two clusters to keep, and stop the nodes of the other";
+        }
+        if (mine.formation != null) {
+            return "give " + renameTheirs;
+        }
+        return "give " + (theirs.formation != null ? renameMine : renameTheirs + " or " + renameMine);
     }
 
     private static @Nullable String compareFixedLists(Hello mine, Hello theirs) {

@@ -98,6 +98,14 @@ public interface LinkListener {
     default void foreignPeer(Hello theirs, @Nullable ClusterClaim claim) {}
 
     /**
+     * Called, in addition to {@link #unreachable}, each time that this peer connects to the address of {@code peer} and
+     * finds a node that has, or may have, another cluster name. A port that clusters share causes no call.
+     *
+     * @param claim the result of that node's {@link #claim}, or null if it did not report any
+     */
+    default void otherCluster(PeerId peer, @Nullable ClusterClaim claim) {}
+
+    /**
      * Returns the payload size that a send queue must allow for, if that exceeds the one in this peer's hello. It may
      * rise while a link is up.
      */

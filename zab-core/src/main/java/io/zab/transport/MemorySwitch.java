@@ -410,6 +410,9 @@ final class MemorySwitch {
         if (theirs.isForeignTo(own)) {
             timeline.soon(() ->
                     other.notifyListener(from -> endpoint.notifyListener(to -> to.foreignPeer(theirs, from.claim()))));
+        } else if (!theirs.cluster().equals(own.cluster()) && endpoint.dials(other)) {
+            timeline.soon(() -> other.notifyListener(
+                    from -> endpoint.notifyListener(to -> to.otherCluster(other.peer, from.claim()))));
         }
     }
 

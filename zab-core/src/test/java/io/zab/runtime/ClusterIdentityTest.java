@@ -14,6 +14,7 @@ import io.zab.StartException;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.Zxid;
 import io.zab.runtime.BackupNodes.Running;
 import io.zab.runtime.backup.BackupRestore;
 import java.time.Duration;
@@ -60,6 +61,22 @@ class ClusterIdentityTest extends BackupFixture {
     /** Starts a node that cannot lead before it has heard of the others. */
     private Running startPatient(int id, String peers) {
         return start("" + id, id, peers, builder -> builder.bootstrapWait(Duration.ofHours(1)));
+    }
+
+    @Test
+    void nodeRestoredUnderANewNameServesOnlyOnceItsOldClusterHasStopped() {
+        Running old = nodes.start("old", 1, ONE);
+        old.write("kept");
+        Zxid zxid = old.backUp(file);
+        BackupRestore.restore(file, root.resolve("2"), "renamed", PeerId.of(2), zxid, 0, NOW);
+
+        Running restored = start("2", 2, TWO, builder -> builder.cluster("renamed"));
+        awaitReason(restored, "the listed nodes [1] belong to another cluster");
+        assertThat(restored.node().status().notReadyReason()).doesNotContain("cluster(\"");
+        assertThat(restored.node().status().ready()).isFalse();
+
+        old.node().close();
+        restored.write("new");
     }
 
     @Test

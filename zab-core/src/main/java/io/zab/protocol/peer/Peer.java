@@ -205,6 +205,7 @@ public final class Peer {
         Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.protocolNanos());
         context.links.add(added);
         context.bootstrapGuard.onLinkUp(peer, theirs.storage());
+        context.soleVoterGuard.onOtherClusterGone(peer);
         if (added.listens) {
             checkForRollback(peer, theirs);
         }
@@ -258,7 +259,23 @@ public final class Peer {
         }
     }
 
-    /** Returns what the transport reports to such nodes. */
+    /**
+     * Reports that a node of a cluster with another name answers at a peer's address. The transport repeats this too.
+     *
+     * @param claim that node's state, or null if it did not report any
+     */
+    public void otherCluster(PeerId peer, @Nullable ClusterClaim claim) {
+        if (context.soleVoterGuard.onOtherCluster(peer, claim) && role instanceof Leading) {
+            step(Transition.look(Reason.SECOND_CLUSTER, String.valueOf(context.soleVoterGuard.obstacle())));
+        }
+    }
+
+    /** Reports that nothing listens at a peer's address. */
+    public void connectionRefused(PeerId peer) {
+        context.soleVoterGuard.onOtherClusterGone(peer);
+    }
+
+    /** Returns what the transport reports to the nodes of other clusters. */
     public ClusterClaim claim() {
         return context.soleVoterGuard.claim(isServing());
     }

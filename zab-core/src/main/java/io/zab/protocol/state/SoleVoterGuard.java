@@ -1,13 +1,15 @@
 package io.zab.protocol.state;
 
+import io.zab.PeerId;
 import io.zab.message.ClusterClaim;
 import io.zab.message.ConfigurationEntry;
 import io.zab.protocol.ForeignNode;
 import io.zab.protocol.history.Membership;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a cluster's only voter from serving beside another cluster of the same name (rules B11.4 to B11.6). Such a peer
+ * Keeps a cluster's only voter from serving beside another cluster (rules B11.4 to B11.7). Such a peer
  * is a quorum by itself, so no election can do that. A peer of a larger cluster ignores foreign nodes.
  */
 public final class SoleVoterGuard {
@@ -40,6 +42,9 @@ public final class SoleVoterGuard {
 
     /** Why this peer has given way. It lasts until the process ends, so a restart of the other does not undo it. */
     private @Nullable String conflict;
+
+    /** The listed peers that may serve under another cluster name, and have not been seen to stop since. */
+    private final TreeSet<PeerId> oldPeers = new TreeSet<>();
 
     SoleVoterGuard(PeerContext context, boolean startedEmpty) {
         this.context = context;
@@ -74,6 +79,20 @@ public final class SoleVoterGuard {
                     + " Otherwise stop this node, move its data directory aside, start it again and add it with a voter change";
         }
         return conflict != null;
+    }
+
+    /** Returns whether this peer must wait for that one to stop (rule B11.7). A peer without a claim may be serving. */
+    public boolean onOtherCluster(PeerId peer, @Nullable ClusterClaim theirs) {
+        boolean unused = isSoleVoter() && !claim(false).used();
+        if (unused && context.settings.voters().contains(peer) && (theirs == null || theirs.serving())) {
+            oldPeers.add(peer);
+        }
+        return oldPeers.contains(peer);
+    }
+
+    /** Reports that the peer's process has ended, or that one of this cluster has taken its place. */
+    public void onOtherClusterGone(PeerId peer) {
+        oldPeers.remove(peer);
     }
 
     /** A single peer at level 1 bootstraps without a wait, so it can only step down if a cluster turns out to exist. */
@@ -148,6 +167,12 @@ public final class SoleVoterGuard {
     public @Nullable String obstacle() {
         if (conflict != null) {
             return conflict;
+        }
+        if (!oldPeers.isEmpty()) {
+            return "this node was restored from a backup, but the listed nodes " + oldPeers
+                    + " belong to another cluster, which may still serve. If that cluster is healthy, this node needs no"
+                    + " restore: start it with an empty data directory and that cluster's name. Otherwise stop those"
+                    + " nodes, and this one then serves. If they are gone but their hosts do not answer, restart this node";
         }
         long wait = context.settings.identity().bootstrapWait().toNanos();
         if (!isSoleVoter()) {

@@ -17,7 +17,10 @@ import io.zab.protocol.IdentitySettings;
 import io.zab.protocol.OnePeer;
 import io.zab.protocol.PeerSettings;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +104,46 @@ class SecondClusterTest {
 
         assertThat(one.role()).as(name).isEqualTo(givesWay ? Role.LOOKING : Role.LEADING);
         assertThat(one.peer.claim().soleVoter()).isEqualTo(!givesWay);
+    }
+
+    /** Peer 4 is not listed. */
+    @Test
+    void unusedRestoreLeadsExactlyIfEveryListedPeerThatMayServeUnderAnotherNameHasStopped() {
+        for (int seed = 0; seed < 200; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            OnePeer one = start(3, 2, soleVoter("unused"));
+            Set<PeerId> running = new HashSet<>();
+            for (int step = random.nextInt(10); step > 0; step--) {
+                PeerId peer = PeerId.of(2 + random.nextInt(3));
+                int event = random.nextInt(4);
+                if (event == 0) {
+                    one.peer.connectionRefused(peer);
+                    running.remove(peer);
+                } else {
+                    one.peer.otherCluster(peer, event == 1 ? null : new ClusterClaim(event == 2, false, false, true, 5));
+                    if (event != 3 && peer.value() != 4) {
+                        running.add(peer);
+                    }
+                }
+                run(one, 100);
+            }
+
+            assertThat(run(one, 10_000).role())
+                    .as("seed %d", seed)
+                    .isEqualTo(running.isEmpty() ? Role.LEADING : Role.LOOKING);
+            running.forEach(one.peer::connectionRefused);
+            assertThat(run(one, 10_000).role()).as("seed %d", seed).isEqualTo(Role.LEADING);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"restored", "bootstrapped"})
+    void soleVoterThatHasLedIgnoresAClusterOfAnotherName(String origin) {
+        OnePeer one = start(2, 2, soleVoter(origin));
+
+        one.peer.otherCluster(PeerId.of(2), new ClusterClaim(true, false, false, true, 500));
+
+        assertThat(run(one, 20_000).role()).isEqualTo(Role.LEADING);
     }
 
     @Test

@@ -22,6 +22,8 @@ class PeerCallsTest {
     private static final Map<String, String> NOT_SIMULATED = Map.ofEntries(
             entry("linkUp", "Only JvmWarmup uses the short overload. Both drivers call the full one."),
             entry("foreignNode", "A run has only one cluster."),
+            entry("otherCluster", "A run has only one cluster. SecondClusterTest generates these inputs."),
+            entry("connectionRefused", "It only undoes otherCluster."),
             entry("claim", "Only a node of another cluster receives it."),
             entry("groupVacancies", "It lets proposals wait for a round, but each simulated input starts one."),
             entry("awaitsReadIndex", "It lets reads wait for a round, but each simulated input starts one."),

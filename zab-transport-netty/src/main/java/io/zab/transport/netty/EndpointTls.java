@@ -98,8 +98,8 @@ final class EndpointTls {
      *
      * @param onSecured runs once the other side is authenticated and its certificate allows it to be {@code peer}
      */
-    void dial(Connection connection, PeerId peer, Runnable onSecured) {
-        attach(connection).dial(peer, onSecured);
+    void dial(Connection connection, PeerId peer, Runnable onSecured, Runnable onOtherName) {
+        attach(connection).dial(peer, onSecured, onOtherName);
     }
 
     private TlsConnection attach(Connection connection) {

@@ -3,6 +3,7 @@ package io.zab.transport.netty;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
+import io.zab.message.ClusterClaim;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.codec.HelloCodec;
@@ -164,7 +165,7 @@ final class OutboundHandshake implements Phase {
         if (tls == null) {
             sendHello(connected);
         } else {
-            tls.dial(connected, connector.peer, () -> sendHello(connected));
+            tls.dial(connected, connector.peer, () -> sendHello(connected), () -> reportOtherCluster(null));
         }
     }
 
@@ -205,6 +206,8 @@ final class OutboundHandshake implements Phase {
         if (frame.hasRefusal()) {
             if (frame.getRefusal().hasHello()) {
                 inspect(open, own, frame.getRefusal());
+            } else if (frame.getRefusal().getKind() == Wire.Refusal.Kind.MISMATCH) {
+                reportOtherCluster(null);
             }
             refused(frame.getRefusal());
             return;
@@ -245,8 +248,17 @@ final class OutboundHandshake implements Phase {
             return;
         }
         endpoint.reportIfForeign(own, theirs, refusal.getHello());
+        if (!theirs.cluster().equals(own.cluster())) {
+            reportOtherCluster(HelloCodec.claim(refusal.getHello()));
+        }
         if (refusal.getKind() == Wire.Refusal.Kind.UNCONFIRMED) {
             endpoint.callers().onFound(own, theirs);
+        }
+    }
+
+    private void reportOtherCluster(@Nullable ClusterClaim claim) {
+        if (!ended && !toHint) {
+            endpoint.otherCluster(connector.peer, claim);
         }
     }
 

@@ -26,7 +26,8 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
     private volatile EndpointTls tls;
     private final Connection connection;
 
-    private record Dialled(PeerId peer, Runnable onSecured) {}
+    /** @param onOtherName runs before a trusted certificate is refused for naming another cluster or peer */
+    private record Dialled(PeerId peer, Runnable onSecured, Runnable onOtherName) {}
 
     /** Null for an inbound connection. */
     private @Nullable Dialled dialled;
@@ -44,8 +45,8 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Starts the handshake of an outbound connection. The first message needs new keys, so the worker creates it. */
-    void dial(PeerId peer, Runnable onSecured) {
-        dialled = new Dialled(peer, onSecured);
+    void dial(PeerId peer, Runnable onSecured, Runnable onOtherName) {
+        dialled = new Dialled(peer, onSecured, onOtherName);
         compute(() -> {
             try {
                 SSLEngine engine = tls.keys().newEngine(true);
@@ -123,6 +124,9 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
         String reason = presented.whyUnacceptable();
         if (reason == null && dialled != null) {
             reason = tls.whyNot(presented, dialled.peer);
+            if (reason != null) {
+                dialled.onOtherName.run();
+            }
         }
         if (reason != null) {
             fail(reason);

@@ -21,12 +21,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests whom a node without data accepts over TCP. All clusters here have the default name. */
 @Timeout(180)
@@ -161,6 +165,38 @@ class EmptyNodeTest {
 
         pinned.awaitReady(DEADLINE);
         assertThat(pinned.status().leader()).isEqualTo(PeerId.of(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void nodeRestoredUnderANewNameServesOnlyOnceItsListedPeerHasStopped(boolean certificates, @TempDir Path root)
+            throws Exception {
+        TestAuthority authority = new TestAuthority("ca");
+        BiFunction<String, Integer, NettyTransport> network = (cluster, id) -> {
+            TestKey key =
+                    authority.request("CN=node").uris("zab://" + cluster + "/" + id).issue();
+            SSLContext context = key.context(authority);
+            return (certificates ? TlsPeers.builder(Tls.context(() -> context)) : DynamicPeers.plaintext()).build();
+        };
+        try (NettyTransport ofOld = network.apply("default", 1);
+                NettyTransport ofNew = network.apply("renamed", 2)) {
+            ZabNode old = start(node(1, Storage.inMemory(), at(1, 1)).transport(ofOld));
+            old.awaitReady(DEADLINE);
+            Zxid zxid = old.admin().backup(root.resolve("backup"), DEADLINE).get();
+            Backups.restore(root.resolve("backup"), root.resolve("2"), "renamed", 2, zxid, 0);
+
+            try (ZabNode restored = node(2, Storage.directory(root.resolve("2")), at(1, 1), at(2, 2))
+                    .cluster("renamed")
+                    .transport(ofNew)
+                    .start()) {
+                awaitReason(restored, "the listed nodes [1] belong to another cluster");
+                assertThat(peers.logged("cluster(\"")).isEmpty();
+
+                old.close();
+                restored.awaitReady(DEADLINE);
+            }
+        }
     }
 
     @Test
