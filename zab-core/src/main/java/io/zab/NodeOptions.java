@@ -52,8 +52,7 @@ final class NodeOptions {
     @Nullable
     Boolean holdUpgrades;
 
-    @Nullable
-    Boolean transferOnPoorLinks;
+    boolean transferOnPoorLinks = true;
 
     boolean waitForSlowNodes;
 

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * @param level the feature level, 1 or 2
  * @param idIsRandom whether {@code self} was chosen at random, so that the data directory's id takes precedence
  * @param holdUpgrades null if the application has not chosen
- * @param transferOnPoorLinks null if the application has not chosen, in which case the leader gives way
  */
 public record NodeConfig(
         String cluster,
@@ -59,7 +58,7 @@ public record NodeConfig(
         int level,
         boolean idIsRandom,
         @Nullable Boolean holdUpgrades,
-        @Nullable Boolean transferOnPoorLinks,
+        boolean transferOnPoorLinks,
         boolean waitForSlowNodes,
         Identity identity) {
     static final int OBSERVER_ID_MIN = 32_768;

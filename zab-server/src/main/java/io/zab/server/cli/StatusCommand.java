@@ -47,7 +47,6 @@ final class StatusCommand extends ClientCommand {
         out.printf(
                 "requests   %s outstanding, %s bytes%n",
                 status.get("outstandingRequests"), status.get("outstandingBytes"));
-        // A node of an earlier version reports no members.
         Map<?, ?> members = status.get("members") instanceof Map<?, ?> reported ? reported : Map.of();
         if (members.get("level") instanceof Long level && level > 1) {
             MembersCommand.printMembers(out, members, status.get("id"));
