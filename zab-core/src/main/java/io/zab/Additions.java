@@ -40,7 +40,12 @@ final class Additions {
     }
 
     static <T> byte[] encode(Codec<T> layout, T value) throws IOException {
+        return encode(layout, value, ByteOutput.UNLIMITED);
+    }
+
+    static <T> byte[] encode(Codec<T> layout, T value, int bytesMax) throws IOException {
         ByteOutput out = ByteOutput.borrow();
+        out.bytesMax = bytesMax;
         byte[] bytes = new Collected().encode(layout, value, out);
         out.returnBuffer();
         return bytes;
@@ -124,6 +129,7 @@ final class Additions {
         private @Nullable ByteOutput entries;
         private @Nullable ByteOutput scratch;
         private int count;
+        private int bytesMax;
 
         /**
          * Omits the header if it has no entries, unless a reader could mistake the value for its start.
@@ -132,6 +138,7 @@ final class Additions {
          */
         <T> byte[] encode(Codec<T> layout, T value, ByteOutput out) throws IOException {
             out.additions = this;
+            bytesMax = out.bytesMax;
             layout.write(value, out);
             byte[] plain = out.finish();
             if (count == 0 && !resemblesMarker(plain, plain.length)) {
@@ -148,7 +155,8 @@ final class Additions {
         <T> void add(int position, Codec<T> codec, T value) throws IOException {
             if (entries == null || scratch == null) {
                 entries = new ByteOutput(64);
-                scratch = new ByteOutput(64);
+                entries.bytesMax = bytesMax;
+                scratch = ByteOutput.forPartOf(entries, 64);
             }
             startEntry(position, entries);
             ValueCodecs.BYTES.write(new Collected().encode(codec, value, scratch), entries);

@@ -28,8 +28,19 @@ sealed class ByteOutput extends OutputStream implements DataOutput permits Bound
     /** Each thread's unused buffer. It has a type of the JDK, so a pooled thread keeps no class loader alive. */
     private static final ThreadLocal<byte @Nullable []> SPARE = new ThreadLocal<>();
 
+    /** A part of a value, such as a key with its own header, can be slightly longer than it will be in the whole. */
+    private static final int SLACK_BYTES = 1 << 10;
+
+    static final int UNLIMITED = Integer.MAX_VALUE;
+
     byte[] buffer;
     int size;
+
+    /** See {@link Codec#encode(Object, int)}. Only a buffer that must grow checks it. */
+    int bytesMax = UNLIMITED;
+
+    /** Whether the limit has stopped a write. An application's codec may wrap or swallow that exception. */
+    private boolean overflowed;
 
     /** Receives the added components, if the value may have any. */
     Additions.@Nullable Receiver additions;
@@ -40,6 +51,13 @@ sealed class ByteOutput extends OutputStream implements DataOutput permits Bound
 
     ByteOutput(byte[] buffer) {
         this.buffer = buffer;
+    }
+
+    /** Returns an empty output for a part of the value that is being written to {@code whole}. */
+    static ByteOutput forPartOf(DataOutput whole, int capacity) {
+        ByteOutput part = new ByteOutput(capacity);
+        part.bytesMax = whole instanceof ByteOutput bytes ? bytes.bytesMax : UNLIMITED;
+        return part;
     }
 
     static ByteOutput borrow() {
@@ -69,9 +87,43 @@ sealed class ByteOutput extends OutputStream implements DataOutput permits Bound
 
     /** Like {@link Codec#encode}, for a codec that does not need a {@link DataOutputStream}. */
     static <T> byte[] encode(Codec<T> codec, T value) throws IOException {
+        return encode(codec, value, UNLIMITED);
+    }
+
+    static <T> byte[] encode(Codec<T> codec, T value, int bytesMax) throws IOException {
         ByteOutput out = borrow();
+        out.bytesMax = bytesMax;
         codec.write(value, out);
         return out.finishAndReturn();
+    }
+
+    /** Like {@link #encode(Codec, Object, int)}, for an application's codec. */
+    static <T> byte[] encodeAsStream(Codec<T> codec, T value, int bytesMax) throws IOException {
+        ByteOutput out = new ByteOutput(COMMAND_BYTES);
+        out.bytesMax = bytesMax;
+        try {
+            codec.write(value, out.asStream());
+        } catch (IOException | RuntimeException e) {
+            if (!out.overflowed) {
+                throw e;
+            }
+        }
+        if (out.overflowed) {
+            throw out.tooLarge();
+        }
+        return out.finish();
+    }
+
+    /** Throws if this many further bytes are clearly beyond the limit. */
+    final void requireRoom(long length) {
+        if (size + length > (long) bytesMax + SLACK_BYTES && bytesMax != UNLIMITED) {
+            overflowed = true;
+            throw tooLarge();
+        }
+    }
+
+    private PayloadTooLargeException tooLarge() {
+        return new PayloadTooLargeException("Not applied: the value takes more than " + bytesMax + " bytes");
     }
 
     /** Returns a view for an application's codec, which may cast its {@link DataOutput} to a stream. */
@@ -111,6 +163,7 @@ sealed class ByteOutput extends OutputStream implements DataOutput permits Bound
     /** Called when the buffer lacks the space for this many further bytes. */
     void makeSpace(int length) throws IOException {
         long needed = (long) size + length;
+        requireRoom(length);
         if (needed > MAX_ARRAY_LENGTH) {
             throw new OutOfMemoryError("an encoded value of " + needed + " bytes does not fit in an array");
         }

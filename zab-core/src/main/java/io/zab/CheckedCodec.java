@@ -3,6 +3,7 @@ package io.zab;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -12,20 +13,38 @@ record CheckedCodec<T>(Codec<T> inner) implements Codec<T> {
     public void write(T value, DataOutput out) throws IOException {
         ByteOutput trial = new ByteOutput(ByteOutput.COMMAND_BYTES);
         inner.write(value, trial.asStream());
+        byte[] bytes = trial.finish();
+        T copy;
         try {
-            ByteInput in = new ByteInput(trial.finish());
-            inner.read(new DataInputStream(in));
+            ByteInput in = new ByteInput(bytes);
+            copy = inner.read(new DataInputStream(in));
             in.requireEnd();
         } catch (IOException | RuntimeException e) {
             throw unreadable(value, e);
         }
-        // The trial's bytes would be wrong for an output with another byte order.
-        inner.write(value, out);
+        // The value is not written twice, because its collections may be iterable only once.
+        if (out instanceof ByteOutput || out instanceof DataOutputStream) {
+            out.write(bytes);
+        } else {
+            inner.write(copy, out); // It may have another byte order.
+        }
     }
 
     @Override
     public byte[] encode(T value) throws IOException {
-        byte[] bytes = inner.encode(value);
+        return check(value, inner.encode(value));
+    }
+
+    @Override
+    public byte[] encode(T value, int bytesMax) throws IOException {
+        byte[] bytes = inner.encode(value, bytesMax);
+        if (bytes.length > bytesMax) {
+            throw new PayloadTooLargeException("Not applied: the value takes more than " + bytesMax + " bytes");
+        }
+        return check(value, bytes);
+    }
+
+    private byte[] check(T value, byte[] bytes) throws IOException {
         try {
             inner.decodePayload(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
         } catch (IOException | RuntimeException e) {

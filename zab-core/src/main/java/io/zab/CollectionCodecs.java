@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,32 +73,34 @@ final class CollectionCodecs {
     record SetOf<T>(Codec<T> elements) implements Codec<Set<T>> {
         @Override
         public void write(Set<T> set, DataOutput out) throws IOException {
-            ByteOutput scratch = new ByteOutput(KEY_BYTES);
-            List<Entry<T, T>> entries = new ArrayList<>(set.size());
-            long headerBytes = 0;
-            for (T element : set) {
-                Entry<T, T> entry = Entry.of(elements, present(element, "set"), element, scratch);
-                entries.add(entry);
-                headerBytes += entry.bytesWithHeader();
-                if (headerBytes > 0 && headerBytes > runBytes(out)) {
-                    entries.clear();
-                    writeInRuns(set, out);
-                    return;
+            int size = set.size();
+            EncodedKeys<T, T> encoded = new EncodedKeys<>(elements, size, out);
+            Iterator<T> rest = set.iterator();
+            while (rest.hasNext() && !encoded.needsRuns()) {
+                T element = present(rest.next(), "set");
+                encoded.add(element, element);
+            }
+            if (encoded.needsRuns()) {
+                KeyRuns<T, T> runs = new KeyRuns<>(elements, element -> element, runBytes(out));
+                for (Map.Entry<T, T> entry : encoded.drain()) {
+                    runs.add(entry.getKey());
                 }
+                while (rest.hasNext()) {
+                    runs.add(present(rest.next(), "set"));
+                }
+                reportIfExhausted(set, size, out);
+                new ListOf<>(elements).write(runs.merge("set"), out);
+                return;
+            }
+            List<Entry<T, T>> entries = encoded.entries;
+            if (!entries.isEmpty()) {
+                reportIfExhausted(set, size, out);
             }
             sort(entries, "set");
             out.writeInt(entries.size());
             for (Entry<T, T> entry : entries) {
                 entry.writeKey(elements, out);
             }
-        }
-
-        private void writeInRuns(Set<T> set, DataOutput out) throws IOException {
-            KeyRuns<T, T> runs = new KeyRuns<>(elements, element -> element, runBytes(out));
-            for (T element : set) {
-                runs.add(present(element, "set"));
-            }
-            new ListOf<>(elements).write(runs.merge("set"), out);
         }
 
         @Override
@@ -119,19 +122,29 @@ final class CollectionCodecs {
     record MapOf<K, V>(Codec<K> keys, Codec<V> values) implements Codec<Map<K, V>> {
         @Override
         public void write(Map<K, V> map, DataOutput out) throws IOException {
-            ByteOutput scratch = new ByteOutput(KEY_BYTES);
-            List<Entry<K, V>> entries = new ArrayList<>(map.size());
-            long headerBytes = 0;
-            for (Map.Entry<K, V> each : map.entrySet()) {
-                Entry<K, V> entry =
-                        Entry.of(keys, present(each.getKey(), "map"), present(each.getValue(), "map"), scratch);
-                entries.add(entry);
-                headerBytes += entry.bytesWithHeader();
-                if (headerBytes > 0 && headerBytes > runBytes(out)) {
-                    entries.clear();
-                    writeInRuns(map, out);
-                    return;
+            int size = map.size();
+            EncodedKeys<K, V> encoded = new EncodedKeys<>(keys, size, out);
+            Iterator<Map.Entry<K, V>> rest = map.entrySet().iterator();
+            while (rest.hasNext() && !encoded.needsRuns()) {
+                Map.Entry<K, V> each = rest.next();
+                encoded.add(present(each.getKey(), "map"), present(each.getValue(), "map"));
+            }
+            if (encoded.needsRuns()) {
+                KeyRuns<K, Map.Entry<K, V>> runs = new KeyRuns<>(keys, Map.Entry::getKey, runBytes(out));
+                for (Map.Entry<K, V> entry : encoded.drain()) {
+                    runs.add(entry);
                 }
+                while (rest.hasNext()) {
+                    Map.Entry<K, V> each = rest.next();
+                    runs.add(Map.entry(present(each.getKey(), "map"), present(each.getValue(), "map")));
+                }
+                reportIfExhausted(map, size, out);
+                writeSorted(runs.merge("map"), out);
+                return;
+            }
+            List<Entry<K, V>> entries = encoded.entries;
+            if (!entries.isEmpty()) {
+                reportIfExhausted(map, size, out);
             }
             sort(entries, "map");
             out.writeInt(entries.size());
@@ -141,12 +154,7 @@ final class CollectionCodecs {
             }
         }
 
-        private void writeInRuns(Map<K, V> map, DataOutput out) throws IOException {
-            KeyRuns<K, Map.Entry<K, V>> runs = new KeyRuns<>(keys, Map.Entry::getKey, runBytes(out));
-            for (Map.Entry<K, V> entry : map.entrySet()) {
-                runs.add(Map.entry(present(entry.getKey(), "map"), present(entry.getValue(), "map")));
-            }
-            List<Map.Entry<K, V>> entries = runs.merge("map");
+        private void writeSorted(List<Map.Entry<K, V>> entries, DataOutput out) throws IOException {
             out.writeInt(entries.size());
             for (Map.Entry<K, V> entry : entries) {
                 keys.write(entry.getKey(), out);
@@ -219,6 +227,65 @@ final class CollectionCodecs {
             if (out instanceof ByteOutput bytes && bytes.additions != null) {
                 bytes.additions.countRecords(records);
             }
+        }
+    }
+
+    /** Collects the entries of one set or map for sorting, within the limits of the output. */
+    private static final class EncodedKeys<K, V> {
+        final List<Entry<K, V>> entries;
+        private final Codec<K> keys;
+        private final DataOutput out;
+        private final ByteOutput scratch;
+        private long keyBytes;
+        private long headerBytes;
+
+        EncodedKeys(Codec<K> keys, int size, DataOutput out) {
+            this.keys = keys;
+            this.out = out;
+            this.scratch = ByteOutput.forPartOf(out, KEY_BYTES);
+            this.entries = new ArrayList<>(Math.min(size, scratch.bytesMax));
+        }
+
+        void add(K key, V value) throws IOException {
+            Entry<K, V> entry = Entry.of(keys, key, value, scratch);
+            entries.add(entry);
+            long withHeader = entry.bytesWithHeader();
+            headerBytes += withHeader;
+            keyBytes += entry.encodedKey().length - (withHeader > 0 ? Additions.HEADER_START_BYTES : 0);
+            scratch.requireRoom(keyBytes);
+        }
+
+        boolean needsRuns() {
+            return headerBytes > 0 && headerBytes > runBytes(out);
+        }
+
+        /** Returns the entries, and frees their encoded keys. */
+        List<Map.Entry<K, V>> drain() {
+            List<Map.Entry<K, V>> plain = entries.stream()
+                    .map(entry -> Map.entry(entry.key(), entry.value()))
+                    .toList();
+            entries.clear();
+            return plain;
+        }
+    }
+
+    /** Tells a writer that may need further passes if a set or map that has just given entries would give none again. */
+    private static void reportIfExhausted(Object setOrMap, int sizeBefore, DataOutput out) {
+        if (out instanceof ByteOutput bytes
+                && bytes.additions instanceof StreamedValue<?> streamed
+                && isExhausted(setOrMap, sizeBefore)) {
+            streamed.onExhausted(setOrMap.getClass());
+        }
+    }
+
+    /** A live collection that has been emptied meanwhile has another size. */
+    private static boolean isExhausted(Object setOrMap, int sizeBefore) {
+        try {
+            return setOrMap instanceof Map<?, ?> map
+                    ? !map.entrySet().iterator().hasNext() && map.size() == sizeBefore
+                    : !((Set<?>) setOrMap).iterator().hasNext() && ((Set<?>) setOrMap).size() == sizeBefore;
+        } catch (RuntimeException closed) {
+            return true;
         }
     }
 

@@ -46,7 +46,12 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
 
     @Override
     public byte[] encode(T value) throws IOException {
-        return hasAdditions ? Additions.encode(layout, value) : ByteOutput.encode(layout, value);
+        return encode(value, ByteOutput.UNLIMITED);
+    }
+
+    @Override
+    public byte[] encode(T value, int bytesMax) throws IOException {
+        return hasAdditions ? Additions.encode(layout, value, bytesMax) : ByteOutput.encode(layout, value, bytesMax);
     }
 
     @Override

@@ -10,6 +10,16 @@ import java.util.function.ToIntFunction;
 record LibraryCodec<T>(
         Codec.ToBytes<? super T> toBytes, Codec.FromBytes<? extends T> fromBytes, ToIntFunction<? super T> versionOf)
         implements Codec<T> {
+    /** Stands in for the third function if there is none. */
+    static final ToIntFunction<Object> UNVERSIONED = value -> 1;
+
+    /** Returns whether a codec comes from only two functions, and so cannot tell which version a command needs. */
+    static boolean isUnversioned(Codec<?> codec) {
+        return codec instanceof CheckedCodec<?> checked
+                && checked.inner() instanceof LibraryCodec<?> library
+                && library.versionOf.equals(UNVERSIONED);
+    }
+
     @Override
     public void write(T value, DataOutput out) throws IOException {
         Codec.bytes().write(toBytes.encode(value), out);
@@ -28,6 +38,11 @@ record LibraryCodec<T>(
     @Override
     public byte[] encode(T value) throws IOException {
         return ByteOutput.encode(this, value);
+    }
+
+    @Override
+    public byte[] encode(T value, int bytesMax) throws IOException {
+        return ByteOutput.encode(this, value, bytesMax);
     }
 
     @Override

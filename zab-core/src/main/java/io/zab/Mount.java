@@ -61,6 +61,12 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
             throw new IllegalArgumentException(
                     "Mount \"" + name + "\" has version " + version + ". Versions start at 1");
         }
+        if (version > 1 && LibraryCodec.isUnversioned(codec)) {
+            throw new IllegalArgumentException("Mount \"" + name + "\" has version " + version
+                    + ", but its codec does not say which commands need that version, so older nodes would misread them."
+                    + " Pass the third function, since, to Codec.of, as in order -> order.hasCoupon() ? " + version
+                    + " : 1. If no command has changed, pass command -> 1");
+        }
         if (machine instanceof VersionedSchema schema && schema.latestSchemaVersion() > version) {
             LoggerFactory.getLogger(Mount.class)
                     .warn(
@@ -86,7 +92,8 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
      * @param codec encodes the commands. A committed command that it cannot decode stops the node, so wrap your own
      *     codec in {@link Codec#checked}
      * @param machine a new, empty state machine
-     * @throws IllegalArgumentException if the id, name or version is invalid
+     * @throws IllegalArgumentException if the id, name or version is invalid, or if the version is above 1 and the codec
+     *     lacks the third function of {@link Codec#of(Codec.ToBytes, Codec.FromBytes, java.util.function.ToIntFunction)}
      */
     public static <C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> Mount<C, R, S> of(
             int id, String name, int version, Codec<C> codec, S machine) {
@@ -188,8 +195,10 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         byte[] encoded;
         int since;
         try {
-            encoded = codec.encode(command);
+            encoded = codec.encode(command, started.payloadBytesMax());
             since = codec.since(command);
+        } catch (PayloadTooLargeException e) {
+            return ZabFuture.failed(started.refuseAsTooLarge());
         } catch (IOException | RuntimeException e) {
             NotAppliedException failure = new NotAppliedException(
                     "Not applied: the codec of " + this + " cannot encode the command: " + e.getMessage());

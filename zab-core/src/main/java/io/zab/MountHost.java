@@ -60,6 +60,11 @@ public interface MountHost {
     /** Returns a command size that {@link #payloadBytesMax} reaches once all voters have this node's settings. */
     int payloadBytesRequested();
 
+    /** Counts a command whose encoding has stopped at {@link #payloadBytesMax}, and returns its exception. */
+    default ZabException refuseAsTooLarge() {
+        return new PayloadTooLargeException("Not applied: the payload has more than " + payloadBytesMax() + " bytes");
+    }
+
     /** Returns whether {@link ZabNodeBuilder#waitForRoom} is set. */
     boolean waitsForRoom();
 

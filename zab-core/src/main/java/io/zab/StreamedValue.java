@@ -52,6 +52,9 @@ final class StreamedValue<T> extends Additions.Receiver {
     /** Combines the fingerprints of the added components that were only measured. */
     private long measuredComponents;
 
+    /** The class of a set or map in the value that can be iterated only once, or null. */
+    private @Nullable Class<?> exhausted;
+
     private StreamedValue(Codec<T> layout, T value, int limit, BoundedOutput body) {
         this.layout = layout;
         this.value = value;
@@ -101,6 +104,7 @@ final class StreamedValue<T> extends Additions.Receiver {
                 return false;
             }
         } catch (ChangedException e) {
+            first.requireRepeatable();
             return false;
         }
         // Several threads may write rows to one stream. A value that fits takes one call, which suffices even if each
@@ -153,6 +157,21 @@ final class StreamedValue<T> extends Additions.Receiver {
         body.additions = this;
         layout.write(value, body);
         scratch = null;
+        if (!isWhole()) {
+            requireRepeatable();
+        }
+    }
+
+    void onExhausted(Class<?> collection) {
+        exhausted = collection;
+    }
+
+    private void requireRepeatable() throws IOException {
+        if (exhausted != null) {
+            throw new IOException("a set or map gives its entries only once (" + exhausted.getName()
+                    + "), but the collections of a large value with @Since must be iterable repeatedly. Write a copy,"
+                    + " or write the entries one at a time");
+        }
     }
 
     @Override
@@ -169,7 +188,11 @@ final class StreamedValue<T> extends Additions.Receiver {
         }
         scratch.reset();
         StreamedValue<C> added = new StreamedValue<>(codec, component, limit, scratch);
-        added.traverse();
+        try {
+            added.traverse();
+        } finally {
+            exhausted = exhausted != null ? exhausted : added.exhausted;
+        }
         long length = added.length();
         if (length > Integer.MAX_VALUE) {
             throw new IOException("a component with @Since takes " + length

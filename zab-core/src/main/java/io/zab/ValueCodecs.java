@@ -54,6 +54,11 @@ final class ValueCodecs {
         }
 
         @Override
+        public byte[] encode(T value, int bytesMax) throws IOException {
+            return ByteOutput.encode(this, value, bytesMax);
+        }
+
+        @Override
         public T decode(byte[] bytes) throws IOException {
             return ByteInput.decode(this, bytes);
         }
@@ -124,8 +129,11 @@ final class ValueCodecs {
     }
 
     private static void writeString(String value, DataOutput out) throws IOException {
-        if (out instanceof ByteOutput bytes && bytes.tryWriteString(value)) {
-            return;
+        if (out instanceof ByteOutput bytes) {
+            if (bytes.tryWriteString(value)) {
+                return;
+            }
+            bytes.requireRoom(value.length());
         }
         if (out instanceof AsciiOutput stream && isAscii(value)) {
             stream.writeInt(value.length());

@@ -22,6 +22,17 @@ class LibraryCodecTest {
     }
 
     @Test
+    void laterMountVersionNeedsTheSinceFunction() {
+        assertThat(Mount.of(1, "orders", 1, plain, new Ignoring<>()).version()).isOne();
+        assertThat(Mount.of(1, "orders", 2, versioned, new Ignoring<>()).version())
+                .isEqualTo(2);
+
+        assertThatThrownBy(() -> Mount.of(1, "orders", 2, Codec.checked(plain), new Ignoring<>()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("\"orders\" has version 2", "third function", "since");
+    }
+
+    @Test
     void rejectsVersionBelowOne() {
         assertThatThrownBy(() -> versioned.since(BigInteger.ZERO)).hasMessageContaining("returned 0. Return 1");
     }

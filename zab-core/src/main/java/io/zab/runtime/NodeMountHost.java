@@ -5,6 +5,7 @@ import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.QueryView;
 import io.zab.Timeouts;
+import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
@@ -56,6 +57,11 @@ final class NodeMountHost implements MountHost {
     @Override
     public int payloadBytesMax() {
         return node.payloadBytesMax();
+    }
+
+    @Override
+    public ZabException refuseAsTooLarge() {
+        return node.refuseAsTooLarge();
     }
 
     @Override

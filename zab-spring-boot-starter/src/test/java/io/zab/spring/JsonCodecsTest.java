@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -12,8 +13,10 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.zab.Codec;
+import io.zab.PayloadTooLargeException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -58,6 +61,18 @@ class JsonCodecsTest {
         Codec<List<Shape>> codec = codecs(jackson).of(new ParameterizedTypeReference<>() {});
 
         assertThat(codec.decode(codec.encode(List.of(new Box(1))))).containsExactly(new Box(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void encodingStopsAtTheLimit(int jackson) throws IOException {
+        Codec<List<Shape>> codec = codecs(jackson).of(new ParameterizedTypeReference<>() {});
+        List<Shape> small = List.of(new Box(1));
+        byte[] bytes = codec.encode(small);
+
+        assertThat(codec.encode(small, bytes.length)).isEqualTo(bytes);
+        assertThatThrownBy(() -> codec.encode(Collections.nCopies(Integer.MAX_VALUE, new Box(1)), 10_000))
+                .isInstanceOf(PayloadTooLargeException.class);
     }
 
     @ParameterizedTest

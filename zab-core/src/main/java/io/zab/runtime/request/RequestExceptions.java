@@ -41,6 +41,10 @@ public final class RequestExceptions {
         return tooLarge("has " + bytes + " bytes, but the limit is " + payloadBytesMax.getAsInt() + " bytes");
     }
 
+    public ZabException tooLargeToEncode() {
+        return tooLarge("exceeds the limit of " + payloadBytesMax.getAsInt() + " bytes");
+    }
+
     private ZabException tooLarge(String how) {
         return new PayloadTooLargeException(
                 "Not applied: the payload " + how + ". Split it, or restart the voters one by one" + " with a higher "

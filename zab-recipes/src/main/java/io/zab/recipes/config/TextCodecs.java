@@ -1,6 +1,7 @@
 package io.zab.recipes.config;
 
 import io.zab.Codec;
+import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.format.Checks;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -106,7 +107,16 @@ public final class TextCodecs {
             implements Codec<T> {
         @Override
         public byte[] encode(T value) throws IOException {
-            ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(formatter.apply(value)));
+            return encode(value, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public byte[] encode(T value, int bytesMax) throws IOException {
+            String text = formatter.apply(value);
+            if (text.length() > bytesMax) {
+                throw new PayloadTooLargeException("Not applied: the text takes more than " + bytesMax + " bytes");
+            }
+            ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
             return Arrays.copyOf(bytes.array(), bytes.limit());
         }
 

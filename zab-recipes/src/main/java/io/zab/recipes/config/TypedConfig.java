@@ -2,6 +2,8 @@ package io.zab.recipes.config;
 
 import io.zab.Codec;
 import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.internal.format.Checks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -68,7 +70,7 @@ public final class TypedConfig<T> {
     private <R> CompletableFuture<R> withEncoded(T value, Function<byte[], CompletableFuture<R>> write) {
         try {
             return write.apply(encode(value));
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException | LimitExceededException e) {
             return ZabFuture.failed(e);
         }
     }
@@ -76,7 +78,9 @@ public final class TypedConfig<T> {
     private byte[] encode(T value) {
         Objects.requireNonNull(value, "value");
         try {
-            return codec.encode(value);
+            return Checks.encode(codec, value);
+        } catch (LimitExceededException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(
                     "Not applied: the codec cannot encode the value: " + e,

@@ -1,6 +1,9 @@
 package io.zab.recipes.internal.format;
 
+import io.zab.Codec;
+import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Limits;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +61,17 @@ public final class Checks {
                 ? null
                 : Refusal.limit("the value has " + value.length + " bytes, and the limit is " + Limits.VALUE_BYTES
                         + ". Store it elsewhere and pass a reference");
+    }
+
+    /** Encodes a value, and throws the exception of {@link #value} if the codec stops at the limit. */
+    public static <T> byte[] encode(Codec<T> codec, T value) throws IOException {
+        try {
+            return codec.encode(value, Limits.VALUE_BYTES);
+        } catch (PayloadTooLargeException e) {
+            throw Refusal.limit("the value is too large, and the limit is " + Limits.VALUE_BYTES
+                            + " bytes. Store it elsewhere and pass a reference")
+                    .toException();
+        }
     }
 
     public static @Nullable Refusal range(String what, long value, long min, long max) {

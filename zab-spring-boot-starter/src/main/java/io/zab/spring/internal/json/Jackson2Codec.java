@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.deser.std.ContainerDeserializerBase;
 import io.zab.Codec;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Set;
@@ -75,8 +76,8 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
     }
 
     @Override
-    byte[] toJson(T value) throws IOException {
-        return writer.writeValueAsBytes(value);
+    void writeJson(T value, OutputStream out) throws IOException {
+        writer.writeValue(out, value);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.zab.spring.internal.json;
 
 import io.zab.Codec;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Set;
@@ -72,9 +73,9 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
     }
 
     @Override
-    byte[] toJson(T value) throws IOException {
+    void writeJson(T value, OutputStream out) throws IOException {
         try {
-            return writer.writeValueAsBytes(value);
+            writer.writeValue(out, value);
         } catch (JacksonException e) {
             throw new IOException(e.getMessage(), e);
         }

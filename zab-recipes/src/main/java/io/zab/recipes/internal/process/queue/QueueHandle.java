@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
@@ -113,7 +114,9 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         long delayNanos = Checks.nanos(options.delay());
         byte[] bytes;
         try {
-            bytes = codec.encode(value);
+            bytes = Checks.encode(codec, value);
+        } catch (LimitExceededException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
             throw (NotAppliedException) new NotAppliedException(
                             "Not applied: the codec of " + Kind.QUEUE.named(name) + " cannot encode the message: " + e)
