@@ -48,6 +48,18 @@ public final class CodecLayout {
         return new LayoutChanges(earlier.root, root).misreadings();
     }
 
+    /** Like {@link #misreadingsOf(CodecLayout)}, but only for the record of a command that this layout has encoded. */
+    public List<String> misreadingsOf(CodecLayout earlier, byte[] command) {
+        if (!root.kind().equals(LayoutNode.SEALED) || !earlier.root.kind().equals(LayoutNode.SEALED)) {
+            return misreadingsOf(earlier);
+        }
+        try {
+            return new LayoutChanges(earlier.root, root, LayoutReader.tagOf(reader.decode(command))).misreadings();
+        } catch (IOException e) {
+            return misreadingsOf(earlier);
+        }
+    }
+
     /**
      * Returns why a mount with this layout could not decode a command. It is empty if the bytes fit the layout, although a
      * record's constructor may still reject them.

@@ -36,6 +36,15 @@ final class LayoutChanges {
         compare(now.typeName(), before, now);
     }
 
+    /** Compares only one record of two sealed interfaces. */
+    LayoutChanges(LayoutNode before, LayoutNode now, String tag) {
+        next = before.highestVersion() + 1L;
+        LayoutNode record = before.child(tag);
+        if (record != null) {
+            compareVariant(record, before, now);
+        }
+    }
+
     List<String> all() {
         return List.copyOf(all);
     }
@@ -162,16 +171,7 @@ final class LayoutChanges {
 
     private void compareVariants(LayoutNode before, LayoutNode now) {
         for (LayoutNode record : before.children()) {
-            LayoutNode successor = now.child(record.label());
-            if (successor == null) {
-                all.add(record.name() + " with " + record.label() + " was removed from " + now.name()
-                        + ". Restore it with that tag, because stored values may contain it");
-            } else if (!successor.name().equals(record.name()) && hasLeftATag(successor.name(), before, now)) {
-                misread(successor.name() + " took " + record.label() + ", which belonged to " + record.name()
-                        + ". Restore the tags");
-            } else {
-                compare(successor.name(), record, successor);
-            }
+            compareVariant(record, before, now);
         }
         for (LayoutNode record : now.children()) {
             if (before.child(record.label()) == null && record.since() < next) {
@@ -182,6 +182,19 @@ final class LayoutChanges {
                         + ". Mark it with @Tag(value = " + record.label().replace(LayoutNode.TAG, "") + ", since = "
                         + next + ")");
             }
+        }
+    }
+
+    private void compareVariant(LayoutNode record, LayoutNode before, LayoutNode now) {
+        LayoutNode successor = now.child(record.label());
+        if (successor == null) {
+            all.add(record.name() + " with " + record.label() + " was removed from " + now.name()
+                    + ". Restore it with that tag, because stored values may contain it");
+        } else if (!successor.name().equals(record.name()) && hasLeftATag(successor.name(), before, now)) {
+            misread(successor.name() + " took " + record.label() + ", which belonged to " + record.name()
+                    + ". Restore the tags");
+        } else {
+            compare(successor.name(), record, successor);
         }
     }
 

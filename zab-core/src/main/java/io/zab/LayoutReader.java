@@ -21,6 +21,11 @@ final class LayoutReader {
         return new EvolvingCodec<>(Object.class, derive(root), root.hasAdditions(), true);
     }
 
+    /** Returns the label of the record that the reader of a sealed interface has returned. */
+    static String tagOf(Object variant) {
+        return (String) ((List<?>) variant).get(0);
+    }
+
     @SuppressWarnings("unchecked")
     private static Codec<Object> derive(LayoutNode node) {
         Codec<?> codec = switch (node.kind()) {

@@ -28,6 +28,11 @@ public record Recovered(
         configurations = List.copyOf(configurations);
     }
 
+    /** Returns whether the directory has neither a snapshot nor a record. */
+    public boolean isEmpty() {
+        return snapshot == null && range.last().equals(Zxid.NONE);
+    }
+
     /** Creates the state of a directory that was never truncated and replaces no quarantined directory. */
     public Recovered(
             StorageId storage,

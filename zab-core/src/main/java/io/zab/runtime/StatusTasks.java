@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.peer.Peer;
+import io.zab.runtime.admission.LayoutGuard;
 import io.zab.runtime.compare.FailureChecks;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.transport.Endpoint;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 record StatusTasks(
         Peer peer,
         Control control,
+        LayoutGuard layouts,
         StateMachines machines,
         FailureChecks failures,
         MembershipLog membership,
@@ -26,6 +28,7 @@ record StatusTasks(
     @Override
     public void accept(PeerStatus next) {
         control.afterRound(next);
+        layouts.checkFirstLeader(next);
         machines.checks().advance(next, System.nanoTime());
         machines.answers().advance(System.nanoTime());
         failures.advance();

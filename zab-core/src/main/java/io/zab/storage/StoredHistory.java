@@ -238,6 +238,10 @@ public final class StoredHistory implements AutoCloseable {
         }
     }
 
+    public Disk disk() {
+        return disk;
+    }
+
     @Override
     public void close() throws IOException {
         files.close();

@@ -2,6 +2,7 @@ package io.zab.runtime;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -10,9 +11,12 @@ import ch.qos.logback.core.AppenderBase;
 import io.zab.AppliedCommand;
 import io.zab.Codec;
 import io.zab.Mount;
+import io.zab.MountHost;
+import io.zab.MountListener;
 import io.zab.NodeListener;
 import io.zab.SizedState;
 import io.zab.Snapshot;
+import io.zab.StartException;
 import io.zab.StateMachine;
 import io.zab.Storage;
 import io.zab.Transaction;
@@ -252,14 +256,70 @@ class FirstMistakesTest {
     }
 
     @Test
-    void reusedInstanceIsReportedAndTheNodeStarts() throws Exception {
+    void instanceThatHasAppliedCommandsFailsASecondStart() throws Exception {
+        Account singleton = new Account();
+        deposit(singleton, 21);
+
+        assertThatThrownBy(() -> builder().mount(mount(singleton)).start())
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("\"account\"", "has applied commands", "Create a new instance");
+        assertThat(deposit(new Account(), 0)).isEqualTo(21);
+    }
+
+    @Test
+    void instanceThatHasAppliedNothingMayStartAgain() throws Exception {
         Account singleton = new Account();
         builder().mount(mount(singleton)).start().close();
+        var failing = Mount.withListener(2, "failing", 1, Codec.longs(), new Account(), new MountListener() {
+            @Override
+            public void onStart(MountHost host) {
+                throw new StartException("not today");
+            }
+        });
+        assertThatThrownBy(builder().mount(mount(singleton)).mount(failing)::start)
+                .hasMessage("not today");
+
+        assertThat(deposit(singleton, 21)).isEqualTo(21);
         assertThat(problems).isEmpty();
+    }
 
-        builder().mount(mount(singleton)).start().close();
+    @Test
+    void instanceThatHasOnlyRestoredStartsAgainOnlyFromASnapshot() throws Exception {
+        var first = mount(new Account());
+        try (ZabNode node = builder().mount(first).start()) {
+            first.propose(21L).get();
+            node.admin().takeSnapshot(Duration.ofSeconds(30)).get();
+        }
+        Account singleton = new Account();
+        try (ZabNode node = builder().mount(mount(singleton)).start()) {
+            node.awaitReady(Duration.ofSeconds(30));
+        }
 
-        assertThat(nextProblem()).contains("\"account\"", "Create a new instance");
+        var elsewhere = builder().storage(Storage.inMemory()).mount(mount(singleton));
+        assertThatThrownBy(elsewhere::start).hasMessageContaining("has restored a snapshot");
+        assertThat(deposit(singleton, 0)).isEqualTo(21);
+    }
+
+    @Test
+    void instanceOfARunningNodeOrAnotherMountFailsTheStart() {
+        Account singleton = new Account();
+        var twice = builder().mount(mount(singleton)).mount(Mount.of(2, "twin", 1, Codec.longs(), singleton));
+        assertThatThrownBy(twice::start).hasMessageContainingAll("\"twin\"", "is in use");
+
+        try (ZabNode unused = builder().mount(mount(singleton)).start()) {
+            var second = builder()
+                    .storage(Storage.inMemory())
+                    .transport(new InMemoryNetwork().transport(1))
+                    .mount(mount(singleton));
+            assertThatThrownBy(second::start).isInstanceOf(StartException.class).hasMessageContaining("is in use");
+        }
+    }
+
+    private long deposit(Account account, long amount) throws Exception {
+        var mount = mount(account);
+        try (ZabNode unused = builder().mount(mount).start()) {
+            return mount.propose(amount).get();
+        }
     }
 
     @Test

@@ -69,6 +69,19 @@ class StartTest {
     }
 
     @Test
+    void rejectsUsedStateMachineInAnotherBuilder() throws Exception {
+        Journal journal = new Journal();
+        Storage storage = Storage.inMemory();
+        try (ZabNode first = alone("c").storage(storage).stateMachine(journal).start()) {
+            first.propose(bytes("x")).get(20, TimeUnit.SECONDS);
+        }
+
+        assertThatThrownBy(alone("c").storage(storage).stateMachine(journal)::start)
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("has applied commands");
+    }
+
+    @Test
     void interruptDuringStartIsNotReportedAsDiskError(@TempDir Path directory) {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> alone("c").dataDir(directory).start())

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.zab.CodecLayout;
 import io.zab.PeerId;
+import io.zab.Reason;
 import io.zab.protocol.PeerMembers;
+import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Note;
 import io.zab.runtime.mount.LayoutFiles;
 import io.zab.runtime.mount.MountSpec;
+import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.NodeLog;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.zip.DeflaterOutputStream;
@@ -33,9 +37,9 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a command if so many voters cannot decode it that the others are no quorum. A peer that has announced no layout
- * counts as able to decode it. A voter's layout outlasts its link, because it may return with the same release.
- * Confined to the protocol thread.
+ * Refuses a command if so many voters cannot decode it that the others are no quorum, or if a quorum would misread it. A peer
+ * that has announced no layout counts as able to decode it. A voter's layout outlasts its link, because it may return with the
+ * same release. Confined to the protocol thread.
  */
 public final class LayoutGuard {
     /** Below the transports' limit for a note. */
@@ -45,8 +49,8 @@ public final class LayoutGuard {
 
     private record Own(String label, CodecLayout layout, ByteBuffer compressed) {}
 
-    private record Theirs(
-            long link, CodecLayout layout, @Nullable String misreading) {}
+    /** @param misreadings the changes that give some command another meaning */
+    private record Theirs(long link, CodecLayout layout, List<String> misreadings) {}
 
     private final Map<Integer, Own> own = new TreeMap<>();
 
@@ -58,6 +62,7 @@ public final class LayoutGuard {
 
     private final PeerId self;
     private final NodeLog log;
+    private @Nullable FatalErrorHandler emptyNode;
 
     public LayoutGuard(PeerId self, List<MountSpec> mounts, NodeLog log) {
         this.self = self;
@@ -67,6 +72,35 @@ public final class LayoutGuard {
                     .ifPresent(layout ->
                             own.put(mount.id(), new Own(mount.descriptor().label(), layout, compress(layout))));
         }
+    }
+
+    /** For a node that starts without a log: no layout file describes the commands that it will copy. */
+    public void guardFirstCopy(FatalErrorHandler node) {
+        emptyNode = node;
+    }
+
+    /** Stops an empty node that would misread its leader's log. Once it has copied a log, a later leader may differ. */
+    public void checkFirstLeader(PeerStatus status) {
+        FatalErrorHandler node = emptyNode;
+        PeerId leader = status.leader();
+        if (node == null || leader == null) {
+            return;
+        }
+        if (status.established()) {
+            emptyNode = null;
+        }
+        differing.forEach((mount, peers) -> {
+            Theirs theirs = peers.get(leader);
+            if (theirs != null && !theirs.misreadings().isEmpty()) {
+                node.stop(
+                        Reason.STATE_MACHINE_FAILED,
+                        "this node would misread the commands of "
+                                + Objects.requireNonNull(own.get(mount)).label()
+                                + " in the log of its leader. " + describe(leader, theirs.misreadings())
+                                + ". If the change is correct, deploy it to all voters first",
+                        null);
+            }
+        });
     }
 
     /** Passes on the notes for a new link. Send them before any other, because the next note ends the list. */
@@ -105,7 +139,7 @@ public final class LayoutGuard {
                         .filter(layout::equals)
                         .findAny()
                         .orElse(layout);
-                peers.put(from, new Theirs(link, shared, misreading(from, layout, mine)));
+                peers.put(from, new Theirs(link, shared, LayoutFiles.misreadings(layout, mine.layout())));
             }
         } catch (IOException | IllegalArgumentException e) {
             log.debug("ignored an unreadable layout of peer {}: {}", from, e.toString());
@@ -134,9 +168,10 @@ public final class LayoutGuard {
         return own.containsKey(mount);
     }
 
-    /** Returns whether some peer cannot decode the command, while a voter's layouts have not all arrived yet. */
+    /** Returns whether some peer cannot read the command correctly, while a voter's layouts have not all arrived yet. */
     boolean isUndecided(int mount, ByteBuffer command, PeerMembers members) {
-        return !unableToRead(mount, command, members).isEmpty()
+        return (!unableToRead(mount, command, members).isEmpty()
+                        || !misreaders(mount, command, members).isEmpty())
                 && members.voters().stream().anyMatch(voter -> !voter.equals(self) && !links.containsKey(voter));
     }
 
@@ -153,7 +188,24 @@ public final class LayoutGuard {
         return unable;
     }
 
-    /** Returns why the command must not be proposed, or null. Warns if it will stop fewer nodes, or may be misread. */
+    /** Returns the peers for which the command's record has another meaning, each with the changes. */
+    private SortedMap<PeerId, List<String>> misreaders(int mount, ByteBuffer command, PeerMembers members) {
+        SortedMap<PeerId, List<String>> misreaders = new TreeMap<>();
+        Map<CodecLayout, List<String>> byRelease = new IdentityHashMap<>();
+        differing.getOrDefault(mount, Collections.emptySortedMap()).forEach((peer, theirs) -> {
+            if (!theirs.misreadings().isEmpty() && isMember(peer, members)) {
+                CodecLayout mine = Objects.requireNonNull(own.get(mount)).layout();
+                List<String> changes =
+                        byRelease.computeIfAbsent(theirs.layout(), each -> mine.misreadingsOf(each, copy(command)));
+                if (!changes.isEmpty()) {
+                    misreaders.put(peer, changes);
+                }
+            }
+        });
+        return misreaders;
+    }
+
+    /** Returns why the command must not be proposed, or null. Warns if fewer nodes will stop or misread it. */
     @Nullable
     String refusal(int mount, ByteBuffer command, PeerMembers members) {
         SortedMap<PeerId, Theirs> peers = differing.get(mount);
@@ -162,9 +214,9 @@ public final class LayoutGuard {
             return null;
         }
         SortedMap<PeerId, String> unable = unableToRead(mount, command, members);
-        if (unable.isEmpty()) {
-            warnIfMisread(peers, members);
-            return null;
+        String misread = misreadRefusal(mine, misreaders(mount, command, members), unable.keySet(), members);
+        if (misread != null || unable.isEmpty()) {
+            return misread;
         }
         PeerId first = unable.firstKey();
         String problem = "peers " + unable.keySet() + " run a release that cannot read this command of " + mine.label()
@@ -183,25 +235,25 @@ public final class LayoutGuard {
         return null;
     }
 
-    /** A swap of two components is not refused, because a legal rename that exchanges their names has the same layout. */
-    private void warnIfMisread(SortedMap<PeerId, Theirs> peers, PeerMembers members) {
-        for (Map.Entry<PeerId, Theirs> peer : peers.entrySet()) {
-            String warning = peer.getValue().misreading();
-            if (warning != null && isMember(peer.getKey(), members)) {
-                log.warnRateLimited("misread command", warning);
-                return;
-            }
+    /** Only a majority causes a refusal. Otherwise both halves of a cluster could refuse during a correct rollout. */
+    private @Nullable String misreadRefusal(
+            Own mine, SortedMap<PeerId, List<String>> misreaders, Set<PeerId> unable, PeerMembers members) {
+        if (unable.containsAll(misreaders.keySet())) {
+            return null;
         }
-    }
-
-    private static @Nullable String misreading(PeerId peer, CodecLayout theirs, Own mine) {
-        List<String> changes = LayoutFiles.misreadings(theirs, mine.layout());
-        return changes.isEmpty()
-                ? null
-                : "peer " + peer + " may misread the commands of " + mine.label()
-                        + " that this node is proposing, and store wrong data that no rollback corrects. Unless the release"
-                        + " only renamed components, stop the rollout and the writes through the changed release. "
-                        + describe(peer, changes);
+        PeerId first = misreaders.firstKey();
+        String changes = describe(first, Objects.requireNonNull(misreaders.get(first)));
+        Set<PeerId> wrong = new TreeSet<>(misreaders.keySet());
+        wrong.addAll(unable);
+        if (isQuorum(members.voters(), wrong) || isQuorum(members.pendingVoters(), wrong)) {
+            return "peers " + wrong + " are a quorum, and run a release that would misread this command of "
+                    + mine.label() + ". Send it through a node of their release. " + changes;
+        }
+        log.warnRateLimited(
+                "misread command",
+                "peers " + misreaders.keySet() + " may misread the commands of " + mine.label()
+                        + " that this node is proposing. Unless the release only renamed components, stop them. " + changes);
+        return null;
     }
 
     /** Either release may be the newer one, so the fix that follows each change's first sentence may be wrong. */
@@ -221,6 +273,10 @@ public final class LayoutGuard {
     private static boolean losesQuorum(Set<PeerId> voters, Set<PeerId> stopping) {
         long left = voters.stream().filter(voter -> !stopping.contains(voter)).count();
         return !voters.isEmpty() && left <= voters.size() / 2;
+    }
+
+    private static boolean isQuorum(Set<PeerId> voters, Set<PeerId> peers) {
+        return voters.stream().filter(peers::contains).count() > voters.size() / 2;
     }
 
     private static byte[] copy(ByteBuffer buffer) {

@@ -70,6 +70,7 @@ public final class MountLoader {
     }
 
     private Zxid readHistory(StoredHistory history) throws IOException {
+        OfflineReplay.requireSameLayouts(history, List.of(mount));
         SalvagePlan plan = history.plan();
         String loss = plan.needsConfirmation() ? plan.describeLoss() : history.rollback();
         if (loss != null) {

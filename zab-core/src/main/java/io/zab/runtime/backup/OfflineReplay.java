@@ -9,6 +9,8 @@ import io.zab.message.Place;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.apply.SnapshotRestore;
+import io.zab.runtime.mount.LayoutFiles;
+import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.ondisk.OfflineDatabase;
@@ -22,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -174,6 +177,14 @@ final class OfflineReplay implements AutoCloseable {
     public void close() throws IOException {
         if (database != null) {
             database.close();
+        }
+    }
+
+    /** @throws DataDirectoryException if a mount's commands have changed so that it would misread this log */
+    static void requireSameLayouts(StoredHistory history, List<MountSpec> mounts) {
+        String refusal = new LayoutFiles(history.disk(), LOG::warn).refusal(mounts, "Use the release that wrote them");
+        if (refusal != null) {
+            throw new DataDirectoryException("Cannot read " + history.disk().describe() + ": " + refusal);
         }
     }
 }

@@ -98,6 +98,7 @@ public final class Salvage {
             Path file,
             Consumer<IntUnaryOperator> beforeReplay) {
         salvage(directory, file, (history, target) -> {
+            OfflineReplay.requireSameLayouts(history, mounts);
             PartialHistory part = acceptedPart(directory, history, accepted);
             return new Salvage(directory, accepted, new Machines(application, mounts, beforeReplay))
                     .write(part.history(), part.header(), null, target, database -> {
@@ -144,6 +145,7 @@ public final class Salvage {
             @Nullable Zxid acceptLossAfter,
             Consumer<IntUnaryOperator> beforeReplay) {
         return salvage(directory, file, (history, target) -> {
+            OfflineReplay.requireSameLayouts(history, mounts);
             SalvagePlan plan = history.plan();
             // A confirmation may name the database's position, so it is checked once that is open.
             if (acceptLossAfter == null) {

@@ -3,24 +3,24 @@ package io.zab.runtime.mount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.zab.CodecLayout;
-import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the layout of each mount's commands from one start to the next. The files are advice, so no error fails a start. */
+/** Keeps the layout of each mount's commands from one start to the next. A file that cannot be used fails no start. */
 public final class LayoutFiles {
     private static final int BYTES_MAX = 4 << 20;
 
     private final Disk disk;
-    private final NodeLog log;
+    private final Consumer<String> warnings;
 
-    public LayoutFiles(Disk disk, NodeLog log) {
+    public LayoutFiles(Disk disk, Consumer<String> warnings) {
         this.disk = disk;
-        this.log = log;
+        this.warnings = warnings;
     }
 
     /**
@@ -31,39 +31,59 @@ public final class LayoutFiles {
         return from.unsafeChangesSince(to).isEmpty() ? List.of() : to.misreadingsOf(from);
     }
 
-    /** Stores the mount's layout, unless it would misread the stored one. Then each start warns, and a rollback does not. */
-    public void check(MountSpec mount) {
-        String name = "layout-" + mount.id();
+    /**
+     * Returns why these mounts must not read the directory's log, or null. It changes no file.
+     *
+     * @param remedy what to do if the change is a mistake
+     */
+    public @Nullable String refusal(List<MountSpec> mounts, String remedy) {
+        for (MountSpec mount : mounts) {
+            CodecLayout layout = CodecLayout.of(mount.codec()).orElse(null);
+            CodecLayout previous = layout == null ? null : readIfPossible(nameOf(mount));
+            List<String> changes = layout == null || previous == null ? List.of() : misreadings(previous, layout);
+            if (!changes.isEmpty()) {
+                return "the commands of " + mount.descriptor().label() + " have changed since an earlier start, so this"
+                        + " release would misread those in the log. The data is unchanged. " + remedy + ". "
+                        + String.join(". ", changes) + ". If this release is the correct one, delete the file "
+                        + nameOf(mount) + " in " + disk.describe();
+            }
+        }
+        return null;
+    }
+
+    /** Stores the mount's layout for the next start. */
+    public void store(MountSpec mount) {
+        String name = nameOf(mount);
         CodecLayout layout = CodecLayout.of(mount.codec()).orElse(null);
         try {
             if (layout == null) {
                 if (disk.exists(name)) {
                     disk.delete(name); // It would be outdated when the mount next has a record codec.
                 }
-                return;
+            } else if (!layout.equals(read(name))) {
+                write(name, layout);
             }
-            CodecLayout previous = read(name);
-            if (layout.equals(previous)) {
-                return;
-            }
-            List<String> changes = previous == null ? List.of() : misreadings(previous, layout);
-            if (!changes.isEmpty()) {
-                log.warn(
-                        "the commands of " + mount.descriptor().label() + " have changed since an earlier start,"
-                                + " so this node will misread those that the earlier release wrote. Stop the rollout and go"
-                                + " back to that release. " + String.join(". ", changes)
-                                + ". If this release is the correct one, delete the file " + name + " in "
-                                + disk.describe() + " to end this warning",
-                        null);
-                return;
-            }
-            write(name, layout);
         } catch (IOException e) {
-            log.warn(
-                    "cannot use the file " + name + " in " + disk.describe() + ": " + e
-                            + ". Check the disk and its free space, or this node may miss a change of its commands",
-                    null);
+            warnOfError(name, e);
         }
+    }
+
+    private static String nameOf(MountSpec mount) {
+        return "layout-" + mount.id();
+    }
+
+    private @Nullable CodecLayout readIfPossible(String name) {
+        try {
+            return read(name);
+        } catch (IOException e) {
+            warnOfError(name, e);
+            return null;
+        }
+    }
+
+    private void warnOfError(String name, IOException e) {
+        warnings.accept("cannot use the file " + name + " in " + disk.describe() + ": " + e
+                + ". Check the disk and its free space, or a change of the commands may go unnoticed");
     }
 
     /** Returns null if the file is missing or malformed. */
@@ -75,8 +95,7 @@ public final class LayoutFiles {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
             file.read(0, bytes);
             return CodecLayout.parse(new String(bytes.array(), 0, bytes.position(), UTF_8));
-        } catch (IllegalArgumentException e) {
-            log.debug("ignored the file {}: {}", name, e.getMessage());
+        } catch (IllegalArgumentException malformed) {
             return null;
         }
     }

@@ -17,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,9 @@ public final class MountTable {
 
     /** By id, for the application's state machines; see {@link #inputBytes}. */
     private final long[] inputBytes = new long[APPLICATION_ID_MAX + 1];
+
+    /** The ids of the state machines that have received a command. */
+    private final BitSet applied = new BitSet();
 
     private MountedDatabase database = MountedDatabase.NONE;
     private int databaseMount = MountedDatabase.NO_MOUNT;
@@ -97,14 +101,27 @@ public final class MountTable {
     private @Nullable Object applyCommand(int id, Transaction transaction) throws IOException {
         long bytes = 1L + transaction.payload().limit();
         if (id == 0) {
+            markApplied(id, application.machine);
             byte[] result = application.apply(transaction);
             countInput(id, application.isUsed() ? bytes : 0);
             return result;
         }
         // A correct node proposes nothing for an inactive mount. Every node ignores such a record alike.
         MountSpec mount = active.containsKey(id) ? mounts.get(id) : null;
-        countInput(id, mount == null ? 0 : bytes);
-        return mount == null ? null : mount.apply(decode(mount, transaction), transaction);
+        if (mount == null) {
+            return null;
+        }
+        countInput(id, bytes);
+        Object command = decode(mount, transaction);
+        markApplied(id, mount.machine());
+        return mount.apply(command, transaction);
+    }
+
+    private void markApplied(int id, Object instance) {
+        if (!applied.get(id)) {
+            applied.set(id);
+            UsedInstances.markApplied(instance);
+        }
     }
 
     private void applyActivation(Transaction transaction) throws IOException {
@@ -140,6 +157,10 @@ public final class MountTable {
     /** A snapshot may be compressed, so any content counts as much input. */
     private void countSnapshot(int id, boolean hasContent) {
         countInput(id, hasContent ? Integer.MAX_VALUE : 0);
+        MountSpec mount = mounts.get(id);
+        if (hasContent && (id == 0 || mount != null)) {
+            UsedInstances.markRestored(mount == null ? application.machine : mount.machine());
+        }
     }
 
     /**

@@ -1,37 +1,102 @@
 package io.zab.runtime.mount;
 
-import io.zab.runtime.support.NodeLog;
+import io.zab.OnDiskState;
+import io.zab.StartException;
+import io.zab.StateMachine;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Detects a state machine instance that is given to a second node or mount. The node still starts, because an instance may
- * reset itself or skip the transactions that it has seen. Thread-safe.
- */
+/** Keeps a state machine instance from receiving the same commands twice, from two starts or two mounts. Thread-safe. */
 public final class UsedInstances {
     /** Compared by identity, which a {@code WeakHashMap} would not do. */
-    private static final List<WeakReference<Object>> USED = new ArrayList<>();
+    private static final List<Use> USES = new ArrayList<>();
 
-    private UsedInstances() {}
+    private static final class Use extends WeakReference<Object> {
+        /** The claim of the node that has it now. */
+        @Nullable
+        Object claim;
 
-    /** Records the state machines of a node that has started, and logs an error for each that was used before. */
-    public static void register(List<MountTable.Machine> machines, MountTable table, NodeLog log) {
-        for (MountTable.Machine machine : machines) {
-            if (!add(machine.state())) {
-                log.error(
-                        table.describe(machine.mount().id()) + " is an instance of "
-                                + machine.state().getClass().getName()
-                                + " that another node or mount in this JVM has used. It receives that node's transactions"
-                                + " as well, so its state may be wrong. Create a new instance for each start of each node",
-                        null);
-            }
+        boolean applied;
+        boolean restored;
+
+        Use(Object instance) {
+            super(instance);
         }
     }
 
-    private static synchronized boolean add(Object instance) {
-        USED.removeIf(reference -> reference.refersTo(null));
-        return USED.stream().noneMatch(reference -> reference.refersTo(instance))
-                && USED.add(new WeakReference<>(instance));
+    private UsedInstances() {}
+
+    /**
+     * Reserves the state machines for a starting node, and returns the action that frees them.
+     *
+     * @param restores whether the node begins with a snapshot, which replaces their state
+     * @throws StartException if one is reserved already, or has the state of an earlier start
+     */
+    public static synchronized Runnable claim(
+            @Nullable StateMachine untyped, List<MountSpec> mounts, boolean restores, String prefix) {
+        Object claim = new Object();
+        try {
+            if (untyped != null) {
+                claim(untyped, claim, restores, prefix + "its state machine");
+            }
+            for (MountSpec mount : mounts) {
+                claim(
+                        mount.machine(),
+                        claim,
+                        restores,
+                        prefix + "the state machine of " + mount.descriptor().label());
+            }
+        } catch (StartException e) {
+            release(claim);
+            throw e;
+        }
+        return () -> release(claim);
+    }
+
+    private static void claim(Object instance, Object claim, boolean restores, String subject) {
+        Use use = useOf(instance);
+        String problem = use.claim != null ? "is in use by another node or mount" : earlierState(use, restores);
+        if (problem != null) {
+            throw new StartException(
+                    subject + " is an instance of " + instance.getClass().getName() + " that " + problem
+                            + ", so commands would count twice. Create a new instance for each start of each node");
+        }
+        use.claim = claim;
+    }
+
+    /** A database knows which commands it holds. */
+    private static @Nullable String earlierState(Use use, boolean restores) {
+        if (use.get() instanceof OnDiskState) {
+            return null;
+        } else if (use.applied) {
+            return "has applied commands before";
+        }
+        return use.restored && !restores ? "has restored a snapshot before" : null;
+    }
+
+    private static synchronized void release(Object claim) {
+        USES.stream().filter(use -> claim.equals(use.claim)).forEach(use -> use.claim = null);
+    }
+
+    static synchronized void markApplied(Object instance) {
+        useOf(instance).applied = true;
+    }
+
+    static synchronized void markRestored(Object instance) {
+        useOf(instance).restored = true;
+    }
+
+    private static Use useOf(Object instance) {
+        USES.removeIf(use -> use.refersTo(null));
+        for (Use use : USES) {
+            if (use.refersTo(instance)) {
+                return use;
+            }
+        }
+        Use first = new Use(instance);
+        USES.add(first);
+        return first;
     }
 }

@@ -7,17 +7,23 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.NotAppliedException;
 import io.zab.Role;
 import io.zab.Snapshot;
+import io.zab.StartException;
+import io.zab.Storage;
 import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNodeBuilder;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Rollouts of an application whose second release changes its commands without a new version. */
@@ -33,6 +40,9 @@ class SecondReleaseTest {
     sealed interface First {
         @Tag(1)
         record Link(String parent, String child) implements First {}
+
+        @Tag(9)
+        record Ping() implements First {}
     }
 
     sealed interface Extended {
@@ -41,16 +51,25 @@ class SecondReleaseTest {
 
         @Tag(2)
         record Clear() implements Extended {}
+
+        @Tag(9)
+        record Ping() implements Extended {}
     }
 
     sealed interface Renamed {
         @Tag(1)
         record Edge(String source, String target) implements Renamed {}
+
+        @Tag(9)
+        record Ping() implements Renamed {}
     }
 
     sealed interface Swapped {
         @Tag(1)
         record Link(String child, String parent) implements Swapped {}
+
+        @Tag(9)
+        record Ping() implements Swapped {}
     }
 
     sealed interface Superseded {
@@ -59,6 +78,9 @@ class SecondReleaseTest {
 
         @Tag(value = 2, since = 2)
         record Link(String parent, String child, long weight) implements Superseded {}
+
+        @Tag(9)
+        record Ping() implements Superseded {}
     }
 
     private static final class Count implements TypedStateMachine<Object, Long> {
@@ -92,6 +114,9 @@ class SecondReleaseTest {
         }
     };
 
+    @TempDir
+    private Path data;
+
     private Class<?> release = First.class;
     private TestCluster<Mount<Object, Long, Count>> cluster;
 
@@ -109,12 +134,16 @@ class SecondReleaseTest {
         cluster.close();
     }
 
-    @SuppressWarnings("unchecked")
-    private Mount<Object, Long, Count> install(ZabNodeBuilder builder) {
-        var mount = Mount.of(
-                1, "graph", release == Superseded.class ? 2 : 1, (Codec<Object>) Codec.records(release), new Count());
-        builder.mount(mount);
+    private Mount<Object, Long, Count> install(int id, ZabNodeBuilder builder) {
+        var mount = mountOf(release);
+        builder.storage(Storage.directory(data.resolve(String.valueOf(id)))).mount(mount);
         return mount;
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Mount<Object, Long, Count> mountOf(Class<?> commands) {
+        return Mount.of(
+                1, "graph", commands == Superseded.class ? 2 : 1, (Codec<Object>) Codec.records(commands), new Count());
     }
 
     private void deploy(Class<?> commands, int id) {
@@ -196,27 +225,31 @@ class SecondReleaseTest {
     }
 
     @Test
-    void startWarnsOfSwappedComponentsButNotOfARenameOrAnAddition() {
+    void swappedComponentsFailEachStartButARenameAnAdditionAndTheRollbackDoNot() {
         for (Class<?> harmless : List.of(Renamed.class, Extended.class, First.class)) {
             deploy(harmless, 1);
         }
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> deploy(Swapped.class, 1))
+                    .isInstanceOf(StartException.class)
+                    .hasMessageContainingAll("would misread", "Link.parent moved", "layout-1");
+        }
+
+        deploy(First.class, 1);
+        assertThat(propose(1, new First.Link("b", "c")).join()).isEqualTo(2);
         assertThat(warnings).noneMatch(line -> line.contains("misread"));
-
-        deploy(Swapped.class, 1);
-
-        assertThat(warnings).anyMatch(line -> line.contains("misread") && line.contains("Link.parent moved"));
     }
 
     @Test
-    void everyStartOfAFaultyReleaseWarnsAndItsRollbackDoesNot() {
-        deploy(Swapped.class, 1);
-        warnings.clear();
-        deploy(Swapped.class, 1);
-        assertThat(warnings).anyMatch(line -> line.contains("will misread") && line.contains("layout-1"));
+    void emptyNodeThatWouldMisreadTheLeadersLogStopsAndItsRollbackStarts() {
+        release = Swapped.class;
+        int observer = cluster.addObserver();
 
-        warnings.clear();
-        deploy(First.class, 1);
-        assertThat(warnings).noneMatch(line -> line.contains("misread"));
+        assertThatThrownBy(() -> cluster.node(observer).awaitReady(Duration.ofSeconds(60)))
+                .hasMessageContainingAll("would misread", "Link.parent moved");
+        deploy(First.class, observer);
+        assertThat(propose(observer, new First.Link("b", "c")).join()).isEqualTo(2);
     }
 
     @Test
@@ -230,15 +263,42 @@ class SecondReleaseTest {
     }
 
     @Test
-    void writeThroughANodeWithSwappedComponentsWarnsButARenameDoesNot() {
+    void commandThatAQuorumWouldMisreadIsRefusedUntilAQuorumHasTheRelease() throws IOException {
         deploy(Renamed.class, 1);
         propose(1, new Renamed.Edge("b", "c")).join();
+        deploy(First.class, 1);
         assertThat(warnings).noneMatch(line -> line.contains("misread"));
 
-        deploy(Swapped.class, 1);
-        propose(1, new Swapped.Link("d", "c")).join();
+        deployWithoutLayoutFile(Swapped.class, 1);
+        assertThatThrownBy(propose(1, new Swapped.Link("d", "c"))::join)
+                .cause()
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContainingAll("peers [2, 3]", "would misread", "Link.parent moved");
+        assertThat(propose(1, new Swapped.Ping()).join()).isEqualTo(3);
+        assertThat(propose(2, new First.Link("c", "d")).join()).isEqualTo(4);
 
+        deployWithoutLayoutFile(Swapped.class, 2);
+        cluster.awaitConverged();
+        assertThat(propose(2, new Swapped.Link("e", "d")).join()).isEqualTo(5);
         assertThat(warnings)
                 .anyMatch(line -> line.contains("may misread the commands") && line.contains("Link.parent moved"));
+    }
+
+    @Test
+    void salvageRefusesALogThatItWouldMisread() {
+        cluster.stop(1);
+        Path backup = data.resolve("salvaged");
+
+        assertThatThrownBy(() -> Backups.salvage(data.resolve("1"), null, List.of(mountOf(Swapped.class)), backup))
+                .hasMessageContainingAll("would misread", "Link.parent moved");
+        assertThat(backup).doesNotExist();
+        var unused = Backups.salvage(data.resolve("1"), null, List.of(mountOf(First.class)), backup);
+        assertThat(backup).exists();
+    }
+
+    private void deployWithoutLayoutFile(Class<?> commands, int id) throws IOException {
+        cluster.stop(id);
+        Files.delete(data.resolve(id + "/layout-1"));
+        deploy(commands, id);
     }
 }
