@@ -69,8 +69,8 @@ class OldDataTest {
     void importFileInZooCfgNamesTheVariableThatWorks() {
         zooCfg.put("zab.zookeeper.import-file", "tree.bin");
 
-        assertThat(ZooConfig.of(zooCfg, new Properties()).warnings)
-                .anyMatch(text -> text.contains("ZAB_ZOOKEEPER_IMPORT_FILE"));
+        assertThatThrownBy(() -> ZooConfig.of(zooCfg, new Properties()))
+                .hasMessageContaining("ZAB_ZOOKEEPER_IMPORT_FILE");
     }
 
     @Test
