@@ -69,11 +69,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The same rule applies if every stage that would receive the result has timed out or was cancelled before the grant,
  * as in {@code acquire().thenAccept(...).orTimeout(...)}. A future of another library or of the JDK, as with {@code anyOf}
  * or {@code supplyAsync(...).thenCompose(...)}, counts as a receiver. The slower input of a stage such as
- * {@code applyToEither} stays requested, unless the faster one has failed.
+ * {@code applyToEither} stays requested, unless the faster one has failed. Close its hold, because no warning names it.
+ *
+ * <p>During the time to use the future again, {@code orTimeout} and {@code completeOnTimeout} on the request's future
+ * count as a use, and so does the expiry of its earlier {@code orTimeout}. Withdraw the request with {@code cancel}
+ * instead. A call of {@code toCompletableFuture} in that time collects the grant without a warning.
  *
  * <p>A future that has completed with a hold or message is final: zab does not give that back, even if a stage is then
- * skipped because of a timeout, a cancellation or the failure of its other input. The process logs a warning if such a
- * hold stays unused for 5 s, and a message returns when its lease ends.
+ * skipped because of a timeout, a cancellation or the failure of its other input. A stage can time out after the grant
+ * while it waits for a pool's thread or for a second lock. The process logs a warning if such a hold stays unused for 5
+ * s, and a message returns when its lease ends.
  * {@link io.zab.recipes.lock.FencedLock#withHold} releases its hold in all these cases.
  *
  * <p>An interrupt also withdraws the requests behind a derived future. Each call of {@code lost()}, {@code release()},

@@ -43,6 +43,19 @@ import org.jspecify.annotations.Nullable;
  * <p>An unknown node id throws {@link IllegalArgumentException}. An action that does not fit the node's state, such as
  * killing a node that is down, throws {@link IllegalStateException}.
  *
+ * <p>When replicas are compared, the collections of Guava, Vavr and similar libraries have these limits, unless they
+ * implement the JDK's {@code Map} or {@code Collection}:
+ *
+ * <ul>
+ *   <li>Lambdas and futures in them are skipped. So are listeners in the multimaps of Guava and Commons, in most maps
+ *       and sets of Vavr and Scala, and in Vavr's vectors. A listener has no {@code hashCode} of its own, and
+ *       implements a callback type such as {@code Runnable} or {@code SeatListener}.
+ *   <li>Your other elements are compared as in a JDK collection. In a library's class, a mutable field that
+ *       {@code equals} ignores may be skipped as a cache.
+ *   <li>Only their sizes and the snapshots are compared if they lead to more than about 100,000 values, or to a
+ *       thousand cyclic references.
+ * </ul>
+ *
  * <p>This class is thread-safe. Clusters are independent of each other, so tests may run in parallel.
  *
  * @param <T> what the setup function returns for each node
