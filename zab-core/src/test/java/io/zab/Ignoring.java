@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /** A state machine for tests of what happens before a command is applied. */
-final class Ignoring<C> implements TypedStateMachine<C, Boolean> {
+public final class Ignoring<C> implements TypedStateMachine<C, Boolean> {
     @Override
     public Boolean apply(C command, Transaction transaction) {
         return true;

@@ -13,6 +13,7 @@ import io.zab.storage.Disk;
 import io.zab.storage.DiskStore;
 import io.zab.storage.ObserverIdentity;
 import io.zab.storage.Store;
+import io.zab.storage.StoredHistory;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -52,6 +53,18 @@ final class Stores {
                             "this node skipped data that it now needs, so it copies the state again. Its earlier files are in "
                                     + folder + ", and may be deleted");
             return recover(config);
+        });
+    }
+
+    /** Returns whether a start would replay something from the directory. It writes nothing. */
+    static boolean hasHistory(NodeConfig config) {
+        return use(config, disk -> {
+            try {
+                StoredHistory.open(disk).close();
+                return true;
+            } catch (DataDirectoryException none) {
+                return false;
+            }
         });
     }
 

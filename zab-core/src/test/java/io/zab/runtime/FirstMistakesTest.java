@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.zab.AppliedCommand;
 import io.zab.Codec;
+import io.zab.Ignoring;
 import io.zab.Mount;
 import io.zab.MountHost;
 import io.zab.MountListener;
@@ -313,6 +314,19 @@ class FirstMistakesTest {
                     .mount(mount(singleton));
             assertThatThrownBy(second::start).isInstanceOf(StartException.class).hasMessageContaining("is in use");
         }
+    }
+
+    @Test
+    void swappedComponentsFailTheStartOnAnInMemoryStorage() throws Exception {
+        record Pay(String from, String to) {}
+        record Swapped(String to, String from) {}
+        var first = Mount.of(1, "bank", 1, Codec.records(Pay.class), new Ignoring<Pay>());
+        try (ZabNode unused = builder().mount(first).start()) {
+            first.propose(new Pay("ann", "bob")).get();
+        }
+
+        var second = Mount.of(1, "bank", 1, Codec.records(Swapped.class), new Ignoring<Swapped>());
+        assertThatThrownBy(builder().mount(second)::start).hasMessageContaining("would misread");
     }
 
     private long deposit(Account account, long amount) throws Exception {

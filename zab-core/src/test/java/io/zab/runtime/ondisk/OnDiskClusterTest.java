@@ -113,7 +113,7 @@ class OnDiskClusterTest {
     }
 
     @Test
-    void localReadWithoutQuorumWaitsUntilAllMountsReachTheDatabase() {
+    void localReadAfterARestartSeesTheDatabaseAndTheOtherMountsAtOnePosition() {
         cluster.write(2000);
         cluster.assertComplete(1);
         List.of(1, 2, 3).forEach(cluster::stop);
@@ -125,10 +125,11 @@ class OnDiskClusterTest {
                 .stateMachine(tally)
                 .mount(sum)
                 .start()) {
-            assertThat(sum.readLocal(state -> List.of(state.total, tally.committedTotal()))
-                            .join())
-                    .containsExactly(2010L, 2010L);
+            var totals = sum.readLocal(state -> List.of(state.total, tally.committedTotal()));
             assertThat(node.status().ready()).isFalse();
+            cluster.start(2);
+
+            assertThat(totals.join()).containsExactly(2010L, 2010L);
         }
     }
 

@@ -21,12 +21,16 @@ import io.zab.TypedStateMachine;
 import io.zab.ZabNodeBuilder;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -225,16 +229,19 @@ class SecondReleaseTest {
     }
 
     @Test
-    void swappedComponentsFailEachStartButARenameAnAdditionAndTheRollbackDoNot() {
+    void swappedComponentsFailEachStartButARenameAnAdditionAndTheRollbackDoNot() throws IOException {
         for (Class<?> harmless : List.of(Renamed.class, Extended.class, First.class)) {
             deploy(harmless, 1);
         }
 
+        cluster.stop(1);
+        Map<Path, ByteBuffer> before = filesOf(1);
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> deploy(Swapped.class, 1))
                     .isInstanceOf(StartException.class)
                     .hasMessageContainingAll("would misread", "Link.parent moved", "layout-1");
         }
+        assertThat(filesOf(1)).isEqualTo(before);
 
         deploy(First.class, 1);
         assertThat(propose(1, new First.Link("b", "c")).join()).isEqualTo(2);
@@ -294,6 +301,16 @@ class SecondReleaseTest {
         assertThat(backup).doesNotExist();
         var unused = Backups.salvage(data.resolve("1"), null, List.of(mountOf(First.class)), backup);
         assertThat(backup).exists();
+    }
+
+    private Map<Path, ByteBuffer> filesOf(int id) throws IOException {
+        Map<Path, ByteBuffer> contents = new HashMap<>();
+        try (Stream<Path> files = Files.walk(data.resolve(String.valueOf(id)))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
+            }
+        }
+        return contents;
     }
 
     private void deployWithoutLayoutFile(Class<?> commands, int id) throws IOException {
