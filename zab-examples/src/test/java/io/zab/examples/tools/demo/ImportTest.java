@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A voter imports 16 MiB while four observers share a link that needs 17 s for it. The timeouts are doubled, so a lease lasts 6 s.
+ * A voter imports 16 MiB over a full uplink, of which four observers get so little that they need 17 s. The timeouts are doubled, so a lease lasts 6 s.
  * Each machine is a network namespace with its own ports, and the test is skipped if those are unavailable.
  */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -83,7 +83,7 @@ class ImportTest {
             assertThat(voter.ask("holds")).doesNotContain("false");
             logs.append(Files.readString(voter.log()));
         }
-        assertThat(logs).containsOnlyOnce("has set the pace");
+        assertThat(logs).containsOnlyOnce("has set the pace").doesNotContain("leaving peers");
     }
 
     @Test
@@ -107,6 +107,9 @@ class ImportTest {
         }
         observers = start(OBSERVERS_MACHINE, OBSERVERS, "observer=true", "memory-budget=64MB");
         observers.ask("start");
+        for (int id = 1; id <= 3; id++) {
+            namespaces.capSending(id, 72);
+        }
         namespaces.capReceiving(OBSERVERS_MACHINE, 32);
         observers.ask("ran-jobs 0");
         voters.get(0).ask("import 16");

@@ -96,6 +96,12 @@ final class Namespaces implements AutoCloseable {
         run("tc", "qdisc replace dev " + plug("n", id) + " root tbf rate " + megabits + "mbit burst 128k latency 50ms");
     }
 
+    /** Limits what the node sends to its peers, with a queue of 50 ms. */
+    void capSending(int id, int megabits) throws IOException, InterruptedException {
+        String limit = "tbf rate " + megabits + "mbit burst 128k latency 50ms";
+        run("tc", "-n " + namespace(id) + " qdisc replace dev n0 root " + limit);
+    }
+
     /** Deletes the namespaces. Stop the processes in them first. */
     @Override
     public void close() throws InterruptedException {
