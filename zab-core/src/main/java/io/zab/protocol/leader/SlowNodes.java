@@ -94,7 +94,7 @@ final class SlowNodes {
         // After a longer gap, the requests had expired.
         long waitedNanos = waits ? Math.min(now - checkedAt, heartbeatNanos) : 0;
         long idleNanos = idle ? waitedNanos : 0;
-        context.slowNodeWaitNanos += waitedNanos;
+        context.addSlowNodeWait(waitedNanos);
         weak.onIdle(idleNanos);
         weak.onBusy(now - checkedAt - idleNanos, followers.all().size() - 1);
         checkedAt = now;

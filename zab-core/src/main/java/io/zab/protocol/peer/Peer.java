@@ -642,7 +642,7 @@ public final class Peer {
 
     /** Returns how long this peer has held requests back for slow nodes, in all of its epochs (rule L14). */
     public long slowNodeWaitNanos() {
-        return context.slowNodeWaitNanos;
+        return context.slowNodeWaitNanos();
     }
 
     /** Returns the peers that each connected peer last reported hearing. */

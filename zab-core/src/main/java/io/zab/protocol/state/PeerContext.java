@@ -69,9 +69,6 @@ public final class PeerContext {
     public final SoleVoterGuard soleVoterGuard;
     public final PayloadAgreement payloadLimit = new PayloadAgreement(this);
 
-    /** How long this peer, as a leader, has held requests back for slow nodes (rule L14). */
-    public long slowNodeWaitNanos;
-
     /** This peer's acknowledgements to itself, after they have passed the durable gate. */
     private final ArrayDeque<Message> toSelf = new ArrayDeque<>();
 
@@ -96,6 +93,9 @@ public final class PeerContext {
     private long wallMillis;
     /** This peer's entry in the replicated peer table, as last applied. */
     private @Nullable PeerEntry ownEntry;
+
+    /** How long this peer, as a leader, has held requests back for slow nodes (rule L14). */
+    private long slowNodeWaitNanos;
 
     private Promise promise;
     private long lastSession;
@@ -166,6 +166,14 @@ public final class PeerContext {
     }
 
     // ---- what the driver and the roles report to each other
+
+    public void addSlowNodeWait(long nanos) {
+        slowNodeWaitNanos += nanos;
+    }
+
+    public long slowNodeWaitNanos() {
+        return slowNodeWaitNanos;
+    }
 
     public void limitLeaderSilence(long nanos) {
         leaderSilenceMaxNanos = nanos;

@@ -307,12 +307,12 @@ class SlowNodesTest {
     @Test
     void newLeaderWaitsForASlowNodeThatArrivesLate() {
         lab.importer = 1;
-        lab.slowDown(OBSERVER);
+        lab.narrowLinks(SLOW_BYTES_PER_SECOND, OBSERVER);
         lab.runImport(5, OBSERVER);
 
         lab.cluster.stop(LEADER);
 
-        assertThat(lab.runImport(8, OBSERVER).lagRecordsMax()).isLessThanOrEqualTo(2 * LAG_RECORDS_MAX);
+        assertThat(lab.runImport(8, OBSERVER).lagRecordsMax()).isLessThanOrEqualTo(2 * LEAD_RECORDS);
         assertThat(lab.lagOf(OBSERVER)).isLessThanOrEqualTo(LAG_RECORDS_MAX);
     }
 

@@ -34,6 +34,8 @@ class PeerCallsTest {
             entry("storedByOthers", "It is a query that leaves the peer unchanged."),
             entry("blockedPeers", "It is a query that leaves the peer unchanged."),
             entry("paceSetter", "It is a query that leaves the peer unchanged."),
+            entry("leftBehind", "It is a query that leaves the peer unchanged."),
+            entry("slowNodeWaitNanos", "It is a query that leaves the peer unchanged."),
             entry("heardByOthers", "It is a query that leaves the peer unchanged."),
             entry("describeTransfers", "It only formats the progress of snapshots."));
 
