@@ -54,7 +54,7 @@ final class NodeOptions {
 
     boolean transferOnPoorLinks = true;
 
-    boolean waitForSlowNodes;
+    boolean waitForSlowNodes = true;
 
     @Nullable
     String clusterId;

@@ -171,11 +171,12 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Sets whether this node, as the leader, proposes only as fast as every working voter and observer receives. It does not by
-     * default, so an import that fills the network can leave nodes so far behind that they lose their locks. Set it on every voter.
+     * Sets whether this node, as the leader, proposes only as fast as every working voter and observer receives. It does by
+     * default, so that an import that fills the network costs no node its locks. Turn it off on every voter if distant or weak
+     * nodes may lag, and must not slow the writes.
      *
-     * <p>The slowest working node then sets the pace of all writes. A node that fails delays them once, by at most the leader
-     * timeout. Only a new leader waits for a node that is still catching up, for at most twice that time.
+     * <p>A node that fails delays the writes once, by at most the leader timeout. One that is much slower than the quorum delays
+     * them by a few seconds, and is then left behind for a minute.
      *
      * @return this builder
      */

@@ -46,7 +46,7 @@ public final class NodeConfigs {
                 false,
                 /* holdUpgrades= */ null,
                 /* transferOnPoorLinks= */ true,
-                /* waitForSlowNodes= */ false,
+                /* waitForSlowNodes= */ true,
                 new NodeConfig.Identity(false, null, Duration.ZERO));
     }
 }

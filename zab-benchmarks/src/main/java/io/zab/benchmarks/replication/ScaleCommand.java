@@ -82,9 +82,6 @@ public final class ScaleCommand extends Subcommand {
                     + " the other cores.")
     private @Nullable String observerCores;
 
-    @Option(names = "--wait-for-slow-nodes", description = "Turns this setting on in zab's voters.")
-    private boolean waitForSlowNodes;
-
     @Option(names = "--timeline", description = "Print the events after each kill.")
     boolean timeline;
 
@@ -106,9 +103,6 @@ public final class ScaleCommand extends Subcommand {
         List<String> launcher = observerCores == null ? List.of() : List.of("taskset", "--cpu-list", observerCores);
         List<String> options = new ArrayList<>(JVM_OPTIONS);
         options.addAll(jvmOptions);
-        if (waitForSlowNodes) {
-            options.add("-D" + VoterJvm.WAIT_PROPERTY + "=true");
-        }
         PrintWriter progress = commandLine.getErr();
         List<ScaleRun.Result> results = new ArrayList<>();
         Runner runner = new Runner(progress);

@@ -17,9 +17,6 @@ public final class VoterJvm implements AutoCloseable {
     /** The system property that makes zab's voters in a JVM accept observers. */
     public static final String DYNAMIC_PROPERTY = "benchmark.dynamic";
 
-    /** The system property that makes such voters wait for slow nodes. */
-    public static final String WAIT_PROPERTY = "benchmark.waitForSlowNodes";
-
     /** The system property that makes the voters in a JVM propose a typed command instead of the payload. */
     public static final String TYPED_PROPERTY = "benchmark.typed";
 

@@ -52,7 +52,7 @@ final class ZabVoter implements Voter {
                     .snapshotEvery(DEFAULT_SNAPSHOT_TRANSACTIONS, layout.observerSnapshotBytes())
                     .segmentBytes(layout.observerSnapshotBytes() / SEGMENTS_PER_SNAPSHOT);
         } else if (Boolean.getBoolean(VoterJvm.DYNAMIC_PROPERTY)) {
-            builder.id(index + 1).dynamicMembership().waitForSlowNodes(Boolean.getBoolean(VoterJvm.WAIT_PROPERTY));
+            builder.id(index + 1).dynamicMembership();
         } else {
             builder.id(index + 1);
         }

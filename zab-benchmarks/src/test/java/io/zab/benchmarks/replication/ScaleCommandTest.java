@@ -63,7 +63,7 @@ class ScaleCommandTest {
     @Test
     @Tag("long")
     void measuresEachSystemWithObservers() {
-        int status = runBriefly("--observers=2", "--wait-for-slow-nodes", "--kills=1", "--warmup=0.1", "--seconds=0.1");
+        int status = runBriefly("--observers=2", "--kills=1", "--warmup=0.1", "--seconds=0.1");
 
         assertThat(status).as(err.toString()).isZero();
         for (String system : List.of("zab", "ZooKeeper, tuned")) {

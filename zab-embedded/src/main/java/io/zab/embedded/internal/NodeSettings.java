@@ -268,7 +268,7 @@ public final class NodeSettings {
             builder.transferOnPoorLinks(values.flag(Key.TRANSFER_ON_POOR_LINKS, true));
         }
         if (values.has(Key.WAIT_FOR_SLOW_NODES)) {
-            builder.waitForSlowNodes(values.flag(Key.WAIT_FOR_SLOW_NODES, false));
+            builder.waitForSlowNodes(values.flag(Key.WAIT_FOR_SLOW_NODES, true));
         }
         values.duration(Key.PROPOSE_TIMEOUT).ifPresent(builder::proposeTimeout);
         if (values.has(Key.HEARTBEAT) || values.has(Key.FOLLOWER_TIMEOUT) || values.has(Key.LEADER_TIMEOUT)) {

@@ -97,7 +97,7 @@ final class Incarnation implements NodeListener {
                 /* idIsRandom= */ false,
                 /* holdUpgrades= */ null,
                 /* transferOnPoorLinks= */ true,
-                /* waitForSlowNodes= */ false,
+                /* waitForSlowNodes= */ true,
                 new NodeConfig.Identity(false, null, Duration.ZERO)));
     }
 

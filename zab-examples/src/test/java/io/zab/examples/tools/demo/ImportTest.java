@@ -73,8 +73,8 @@ class ImportTest {
     }
 
     @Test
-    void withTheSettingAllNodesKeepTheirLocksAndRunTheirJobs() throws Exception {
-        runImport(true);
+    void byDefaultAllNodesKeepTheirLocksAndRunTheirJobs() throws Exception {
+        runImport();
 
         assertThat(observers.ask("ran-jobs 3")).doesNotContain("false");
         assertThat(observers.ask("holds")).doesNotContain("false");
@@ -88,7 +88,7 @@ class ImportTest {
 
     @Test
     void withoutTheSettingTheObserversLoseTheirLocksAndNameIt() throws Exception {
-        runImport(false);
+        runImport("wait-for-slow-nodes=false");
         observers.ask("catch-up");
 
         assertThat(observers.ask("holds")).contains("false");
@@ -97,10 +97,11 @@ class ImportTest {
                 .doesNotContain("had no quorum");
     }
 
-    private void runImport(boolean waits) throws Exception {
+    private void runImport(String... settings) throws Exception {
         for (int id = 1; id <= 3; id++) {
-            voters.add(start(
-                    id, 1, "id=" + id, "data-dir=" + directory.resolve("data-" + id), "wait-for-slow-nodes=" + waits));
+            List<String> all = new ArrayList<>(List.of(settings));
+            all.addAll(List.of("id=" + id, "data-dir=" + directory.resolve("data-" + id)));
+            voters.add(start(id, 1, all.toArray(String[]::new)));
         }
         for (Machine voter : voters) {
             voter.ask("start");
