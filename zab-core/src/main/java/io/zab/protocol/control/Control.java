@@ -6,7 +6,6 @@ import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -168,11 +167,6 @@ public final class Control {
             if (current != null && current.number == link) {
                 current.standing = theirs.standing();
             }
-        } else if (note instanceof Note.Abilities theirs) {
-            NoteLinks.Link current = links.to(from);
-            if (current != null && current.number == link) {
-                current.abilities = theirs.bits();
-            }
         } else if (note instanceof Note.ListEdit edit) {
             resizer.onNote(from, link, edit);
         } else if (note instanceof Note.PayloadRequest request) {
@@ -184,12 +178,6 @@ public final class Control {
     public @Nullable Standing standingOf(PeerId peer) {
         NoteLinks.Link link = links.to(peer);
         return peer.equals(settings.self()) ? standing : link == null ? null : link.standing;
-    }
-
-    /** Returns the {@link Note.Abilities} of a connected peer, or nothing until it has introduced itself. Any thread. */
-    public OptionalInt abilitiesOf(PeerId peer) {
-        NoteLinks.Link link = links.to(peer);
-        return link == null || link.standing == null ? OptionalInt.empty() : OptionalInt.of(link.abilities);
     }
 
     /** Sends one of the driver's notes, and returns false if the peer has no link that carries notes. Any thread. */

@@ -20,9 +20,6 @@ final class NoteLinks {
         /** Null until the peer has stated it. It stays null if the transport carries no notes. */
         volatile @Nullable Standing standing;
 
-        /** See {@link Note.Abilities}. They are final once {@link #standing} is known. */
-        volatile int abilities;
-
         boolean editReceived;
         boolean editSent;
         int payloadRequest;
