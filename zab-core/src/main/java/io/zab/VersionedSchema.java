@@ -16,6 +16,22 @@ public interface VersionedSchema extends OnDiskState {
     }
 
     /**
+     * Returns whether the migration to this version has ended, with or without success. Until then, this node holds the commands of that
+     * version back. Any thread calls it, and it must neither block nor throw.
+     */
+    default boolean hasMigrated(int version) {
+        return true;
+    }
+
+    /**
+     * Returns why the schema lacks what the commands of this version rely on, or null. This node then fails their proposals with a
+     * {@link NotAppliedException}. Any thread calls it, and it must neither block nor throw.
+     */
+    default @Nullable String migrationFailure(int version) {
+        return null;
+    }
+
+    /**
      * Brings the schema to a mount version that has just become active. The rules of {@code apply} hold: it must be deterministic, only
      * {@link #commit} stores its changes, and an exception stops the node. It is not called for a restored snapshot.
      * A salvage that loses commands calls it once at its end, with the active version and the current time.

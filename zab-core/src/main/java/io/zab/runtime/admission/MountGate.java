@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * Holds proposals back until {@link Control} and {@link DelayedProposals} let them pass, and fails those that
- * {@link LayoutGuard} refuses. Confined to the protocol thread.
+ * {@link LayoutGuard} or {@link SchemaGuard} refuses. Confined to the protocol thread.
  */
 public final class MountGate {
     private static final long EXPIRY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -37,6 +37,7 @@ public final class MountGate {
 
     private final Control control;
     private final LayoutGuard layouts;
+    private final SchemaGuard schema;
     private final StatusBoard board;
     /** By mount, in submission order. A held proposal also holds back the later ones of its mount. */
     private final Map<Integer, ArrayDeque<PendingProposal<?>>> held = new TreeMap<>();
@@ -56,6 +57,7 @@ public final class MountGate {
 
     private boolean hasJoined;
     private long joinedAtNanos;
+    private long servingSinceNanos;
 
     public MountGate(
             Duration followerTimeout,
@@ -75,6 +77,7 @@ public final class MountGate {
         BooleanSupplier mayHaveSessions = () -> skipsMount.getAsBoolean() || mayHaveSessions(listeners, board);
         this.control = control;
         this.layouts = layouts;
+        this.schema = new SchemaGuard(mounts, control);
         this.layoutWaitNanos = followerTimeout.toNanos();
         this.board = board;
         this.delayed = new DelayedProposals(
@@ -99,6 +102,9 @@ public final class MountGate {
 
     /** Fails the proposals of a node that goes out of service, except the delayed ones, which have passed all checks. */
     public void onStanding(Standing next) {
+        if (next != standing) {
+            servingSinceNanos = System.nanoTime();
+        }
         standing = next;
         if (next.isOutOfService()) {
             String reason =
@@ -112,7 +118,7 @@ public final class MountGate {
 
     public void submit(PendingProposal<?> proposal, Peer peer) {
         if (proposal.isAnnouncement()
-                || ((held.isEmpty() || !held.containsKey(proposal.mount())) && isActive(proposal))) {
+                || ((held.isEmpty() || !held.containsKey(proposal.mount())) && mayPass(proposal))) {
             pass(proposal, peer);
         } else {
             held.computeIfAbsent(proposal.mount(), any -> new ArrayDeque<>()).add(proposal);
@@ -121,7 +127,10 @@ public final class MountGate {
 
     private void pass(PendingProposal<?> proposal, Peer peer) {
         boolean behindOthers = !awaitingLayouts.isEmpty() && !proposal.isAnnouncement() && !proposal.isUrgent();
-        if (behindOthers || awaitsLayouts(proposal)) {
+        String failure = schema.refusal(proposal);
+        if (failure != null) {
+            refuse(proposal, () -> new NotAppliedException(RequestExceptions.NOT_APPLIED + failure));
+        } else if (behindOthers || awaitsLayouts(proposal)) {
             awaitingLayouts.add(proposal);
         } else {
             submitIfReadable(proposal, peer);
@@ -167,6 +176,13 @@ public final class MountGate {
                 || !status.established()
                 || (System.nanoTime() - joinedAtNanos < layoutWaitNanos
                         && layouts.isUndecided(proposal.mount(), proposal.payload(), status.members()));
+    }
+
+    /** A corrected schema becomes active just after the last node's start. A longer wait would delay the older commands of a whole rollout. */
+    private boolean mayPass(PendingProposal<?> proposal) {
+        return isActive(proposal)
+                && !schema.isMigrating(proposal)
+                && !(schema.mayBeCorrected(proposal) && System.nanoTime() - servingSinceNanos < layoutWaitNanos);
     }
 
     private boolean isActive(PendingProposal<?> proposal) {
@@ -226,7 +242,7 @@ public final class MountGate {
                         queue.stream().mapToInt(PendingProposal::since).max().orElse(1);
                 queue.removeIf(expiry(now, proposal -> describeMissing(proposal, needed)));
             }
-            while (!queue.isEmpty() && isActive(queue.getFirst())) {
+            while (!queue.isEmpty() && mayPass(queue.getFirst())) {
                 pass(queue.removeFirst(), peer);
             }
             if (!queue.isEmpty()) {
@@ -246,6 +262,9 @@ public final class MountGate {
     }
 
     private String describeMissing(PendingProposal<?> proposal, int neededByQueue) {
+        if (isActive(proposal) && !mayPass(proposal)) {
+            return "the migration of the schema has not ended";
+        }
         return proposal.mount() == 0
                 ? "the voters have not confirmed that they run this state machine"
                 : control.describeMissing(proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());

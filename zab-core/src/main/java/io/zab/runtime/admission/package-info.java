@@ -29,6 +29,8 @@
  *   <tr><td>A proposal waits until its state machine's version is active, and the node's state has been compared.
  *       <td>{@code MountGate}<td>Nodes that could not apply it
  *       <td>A delay, or a {@code NotAppliedException} that names the obstacle
+ *   <tr><td>The migration of the command's version has succeeded, or a later one has.<td>{@code SchemaGuard}, {@code MountGate}
+ *       <td>The constraints that the command relies on<td>A {@code NotAppliedException} that names the script
  *   <tr><td>A quorum can read the command's layout.<td>{@code LayoutGuard}, {@code MountGate}<td>The nodes of an older release
  *       <td>A delay until the layouts are known, or a {@code NotAppliedException} that names the component
  *   <tr><td>A node that has overflowed passes on only what the lower limit allows. The urgent lane overtakes.
