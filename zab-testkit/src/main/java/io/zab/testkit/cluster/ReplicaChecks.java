@@ -1,9 +1,11 @@
 package io.zab.testkit.cluster;
 
 import io.zab.ScannedState;
+import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.testkit.internal.Bytes;
 import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.internal.CrashChecker;
 import io.zab.testkit.internal.Databases;
@@ -23,6 +25,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +51,7 @@ final class ReplicaChecks {
     }
 
     void assertAgree() {
-        List<NodeState> all = captureAtOneZxid();
+        List<NodeState> all = captureAtOneZxid(this::captureForComparison);
         if (all.size() < 2) {
             throw new IllegalStateException("Only one node runs, so there is nothing to compare. Start another");
         }
@@ -59,6 +62,12 @@ final class ReplicaChecks {
         }
     }
 
+    /** The rows alone decide about a scanned database, and may not fit into the heap. */
+    private CapturedState captureForComparison(Replica replica) {
+        Snapshot rows = replica.machine() instanceof ScannedState state ? state.replicaContents() : null;
+        return rows == null ? new CapturedState(replica, reorders) : new CapturedState(Bytes.hashOf(rows));
+    }
+
     private void assertAgree(NodeState first, NodeState second) {
         first.states().forEach((name, one) -> {
             CapturedState other = second.states().get(name);
@@ -67,7 +76,7 @@ final class ReplicaChecks {
             }
             String difference = one.contentsDifference(other);
             ScannedState scanned = scannedState(first.id(), name);
-            if (scanned != null && difference != null) {
+            if (scanned != null && !one.hasSameDigest(other)) {
                 difference = firstOtherRow(first.id(), second.id(), name) + ". " + scanned.replicaAdvice();
             } else if (scanned == null && difference == null && !one.hasSameDigest(other)) {
                 difference = one.difference(other);
@@ -114,7 +123,7 @@ final class ReplicaChecks {
     }
 
     void assertSurviveRestore() {
-        for (NodeState node : captureAtOneZxid()) {
+        for (NodeState node : captureAtOneZxid(replica -> new CapturedState(replica, reorders))) {
             for (Replica replica : Replica.allOf(nodes.incarnation(node.id()).builder())) {
                 Supplier<Replica> unopened = () -> unopened(node.id(), replica.name());
                 try (RestoreCheck check = new RestoreCheck(node.id(), replica.name(), unopened, reorders)) {
@@ -197,11 +206,11 @@ final class ReplicaChecks {
     }
 
     /** Repeats the capture if a write, such as a session's renewal, arrives meanwhile. */
-    private List<NodeState> captureAtOneZxid() {
+    private List<NodeState> captureAtOneZxid(Function<Replica, CapturedState> capture) {
         return waits.poll("all running nodes to rest at one zxid", ClusterWaits.WAIT, () -> {
             waits.awaitConverged();
             List<CompletableFuture<NodeState>> reads = nodes.running().stream()
-                    .map(node -> capture(node.status().id().value()))
+                    .map(node -> capture(node.status().id().value(), capture))
                     .toList();
             List<NodeState> all = new ArrayList<>();
             for (CompletableFuture<NodeState> read : reads) {
@@ -211,12 +220,12 @@ final class ReplicaChecks {
         });
     }
 
-    private CompletableFuture<NodeState> capture(int id) {
+    private CompletableFuture<NodeState> capture(int id, Function<Replica, CapturedState> capture) {
         Incarnation<?> running = nodes.incarnation(id);
         List<Replica> replicas = Replica.allOf(running.builder());
         return running.node().readLocal(() -> {
             Map<String, CapturedState> states = new LinkedHashMap<>();
-            replicas.forEach(replica -> states.put(replica.name(), new CapturedState(replica, reorders)));
+            replicas.forEach(replica -> states.put(replica.name(), capture.apply(replica)));
             return new NodeState(id, running.node().status().appliedZxid(), states);
         });
     }

@@ -5,8 +5,12 @@ import io.zab.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -26,6 +30,19 @@ public final class Bytes {
             throw new UncheckedIOException("the snapshot cannot be written to memory", e);
         }
         return bytes.toByteArray();
+    }
+
+    /** Returns the SHA-256 of what the snapshot writes, without keeping that. */
+    public static byte[] hashOf(Snapshot snapshot) {
+        try {
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            try (var out = new DataOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), hash))) {
+                snapshot.writeTo(out);
+            }
+            return hash.digest();
+        } catch (IOException | NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the state cannot be hashed", e);
+        }
     }
 
     /** Returns printable ASCII as text, and anything else in hexadecimal. */
