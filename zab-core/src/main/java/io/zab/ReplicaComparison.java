@@ -30,7 +30,7 @@ public record ReplicaComparison(
      * @param sides the groups of nodes that agree with each other
      * @param lastAgreed the last position at which the sides are known to have agreed, or null
      * @param ownDigest whether the state machine {@linkplain StateDigest#of supplied the digest} that differs. If false, the
-     *     snapshots or a database's rows differ, which takes no node out of service
+     *     snapshots or a database's rows differ
      */
     public record Difference(
             String mount,

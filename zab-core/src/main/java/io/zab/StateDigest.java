@@ -19,8 +19,9 @@ public final class StateDigest {
     }
 
     /**
-     * Compares the bytes of a snapshot, which is the default. A difference only causes a warning, because equal states
-     * can write different bytes.
+     * Compares the bytes of a snapshot, which is the default. Equal states can write different bytes, so a node stops
+     * serving only if its snapshot has matched those of a majority before, and then differs in more than the order of its bytes.
+     * Any other difference only causes a warning, as does one in Java serialization or compressed bytes.
      */
     public static StateDigest ofSnapshot() {
         return SNAPSHOT;

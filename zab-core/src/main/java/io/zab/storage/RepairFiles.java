@@ -14,11 +14,14 @@ import java.util.TreeMap;
 
 /** The files of a replica whose state differs: the marker that keeps it out of service, and the states that repairs replaced. */
 public final class RepairFiles {
-    /** Its text is for the operator, except for a leading {@link #DISPUTED}. */
+    /** Its text is for the operator, except for a leading {@link #DISPUTED} or {@link #SNAPSHOT}. */
     public static final String MARKER = "diverged";
 
     /** Begins the marker if no majority has decided. */
     public static final String DISPUTED = "disputed ";
+
+    /** Begins the marker if a majority has contradicted the node's snapshot. */
+    public static final String SNAPSHOT = "snapshot ";
 
     private static final String FOLDER = "replaced";
     private static final String AGREED = "agreed";
@@ -36,12 +39,12 @@ public final class RepairFiles {
     }
 
     /** Reads an existing marker. */
-    public static boolean isDisputed(Disk disk) throws IOException {
-        ByteBuffer start = ByteBuffer.allocate(DISPUTED.length());
+    public static boolean markerBeginsWith(Disk disk, String prefix) throws IOException {
+        ByteBuffer start = ByteBuffer.allocate(prefix.length());
         try (DiskFile file = disk.open(MARKER, false)) {
             file.read(0, start);
         }
-        return start.flip().equals(StandardCharsets.UTF_8.encode(DISPUTED));
+        return start.flip().equals(StandardCharsets.UTF_8.encode(prefix));
     }
 
     public static void unmark(Disk disk) throws IOException {

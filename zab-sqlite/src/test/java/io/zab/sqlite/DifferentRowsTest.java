@@ -80,6 +80,37 @@ class DifferentRowsTest {
 
     @Test
     @Tag("integration")
+    void voterWithAnotherValueIsSuspendedThroughARestartUntilItsRepair() {
+        try (var unused = start()) {
+            write("UPDATE t SET v = (NODE = 3)");
+
+            cluster.await("a scan has suspended node 3", WAIT, cluster.get(3)::isSuspended);
+            cluster.restart(3);
+            cluster.restart(2);
+            cluster.awaitReady(2);
+            compare();
+
+            assertThat(cluster.ids()).filteredOn(id -> cluster.get(id).isSuspended()).containsExactly(3);
+            cluster.node(1).admin().repair(PeerId.of(3), PeerId.of(1), WAIT).join();
+            cluster.awaitReady(3);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void votersThatAllHaveOtherValuesKeepServing() {
+        try (var unused = start()) {
+            write("UPDATE t SET v = NODE");
+
+            assertThat(compare().differences()).hasSize(1);
+
+            cluster.awaitConverged();
+            assertThat(cluster.ids()).noneMatch(id -> cluster.get(id).isSuspended());
+        }
+    }
+
+    @Test
+    @Tag("integration")
     void runningNodesNoticeRandomKeysAndTheNodeWithTheUpdateRepairsTheOthers() {
         try (var unused = start()) {
             write("INSERT INTO t VALUES (10 + NODE, 'open')");

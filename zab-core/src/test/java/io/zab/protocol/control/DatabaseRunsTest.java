@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks rules C4 and C12 to C14 on three databases under generated restarts. {@code -Dzab.control.seeds} selects other seeds. */
+/** Checks rules C4, C12 to C14 and C17 on three replicas under generated restarts. {@code -Dzab.control.seeds} selects other seeds. */
 class DatabaseRunsTest {
     private ModelCluster cluster;
     private PeerId first;
@@ -53,10 +53,9 @@ class DatabaseRunsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ROWS", "SCANNED"})
-    void otherRowsStayMarkedUntilARolloutMakesThemEqual(Contents contents) {
-        forEachSeed(contents, () -> {
+    @Test
+    void otherRowsStayMarkedUntilARolloutMakesThemEqual() {
+        forEachSeed(Contents.ROWS, () -> {
             cluster.directory(first).otherRows = 1;
             replica(second).compare(true);
             await("the node is marked", id -> replica(first).control.rowsDiffer());
@@ -101,7 +100,67 @@ class DatabaseRunsTest {
             for (int differences : new int[] {1, 0}) {
                 cluster.directory(first).otherRows = differences;
                 write();
-                await("all know", id -> reports(id, differences) && serves(id));
+                boolean wrong = differences > 0;
+                await("all know", id -> reports(id, differences) && serves(id) != (wrong && id.equals(first)));
+            }
+        });
+    }
+
+    @Test
+    void scannedNodeWithOtherValuesStaysSuspendedThroughAnyRestartUntilItsRepair() {
+        forEachSeed(Contents.SCANNED, () -> {
+            cluster.directory(first).otherRows = 1;
+            write();
+            await("the node is suspended", id -> replica(first).control.isSuspended());
+
+            staysSuspendedUntilItsRepair();
+        });
+    }
+
+    private void staysSuspendedUntilItsRepair() {
+        disturb(
+                List.of(first, second, third),
+                () -> assertThat(cluster.voters)
+                        .filteredOn(id -> replica(id).control.isSuspended())
+                        .containsExactly(first));
+        run(10);
+        replica(second).compare(false);
+        run(10);
+        assertThat(serves(first)).isFalse();
+
+        cluster.running.get(second).announce(new CheckRecord.Repair(first, second, 0));
+        await("all serve", this::serves);
+    }
+
+    @Test
+    void heapStateThatGoesWrongAfterAMatchStaysSuspendedThroughAnyRestartUntilItsRepair() {
+        forEachSeed(Contents.UNORDERED, () -> {
+            disturb(List.of(first, second, third), () -> {});
+            run(10);
+            replica(second).compare(false);
+            run(10);
+            cluster.directory(first).corrupt = true;
+            replica(second).compare(false);
+            await("the node is suspended", id -> replica(first).control.isSuspended());
+
+            staysSuspendedUntilItsRepair();
+        });
+    }
+
+    @Test
+    void restartsThatChangeHowASnapshotIsWrittenSuspendNoNode() {
+        forEachSeed(Contents.UNORDERED, () -> {
+            cluster.faulty = true;
+            for (int round = 0; round < 30; round++) {
+                PeerId id = PeerId.of(1 + cluster.random.nextInt(3));
+                if (cluster.random.nextBoolean()) {
+                    cluster.directory(id).format = cluster.random.nextInt(2);
+                    restart(id);
+                } else {
+                    replica(id).compare(cluster.random.nextBoolean());
+                }
+                run(cluster.random.nextInt(8));
+                assertThat(cluster.voters).noneMatch(any -> replica(any).control.isSuspended());
             }
         });
     }
@@ -146,15 +205,15 @@ class DatabaseRunsTest {
     }
 
     @Test
-    void checksumThatDifferedForEqualRowsSuspendsNoNode() {
+    void checksumThatDifferedForEqualRowsExcusesNoOtherRows() {
         forEachSeed(Contents.SCANNED, () -> {
             cluster.directory(first).otherChecksum = 1;
             for (int rows = 0; rows < 2; rows++) {
                 cluster.directory(first).otherRows = rows;
                 replica(second).compare(true);
                 run(10);
+                assertThat(serves(first)).isEqualTo(rows == 0);
             }
-            assertThat(cluster.voters).allMatch(id -> reports(id, 1) && serves(id));
         });
     }
 

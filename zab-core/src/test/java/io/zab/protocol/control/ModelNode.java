@@ -45,6 +45,9 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         /** Changes the digest, but not the rows. */
         int otherChecksum;
 
+        /** Changes the bytes of a snapshot, but not the state. Only a restart changes it. */
+        int format;
+
         boolean corrupt;
 
         /** The voters when the list was last edited, until the node sees others. */
