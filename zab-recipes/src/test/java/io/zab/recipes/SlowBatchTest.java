@@ -164,7 +164,11 @@ class SlowBatchTest {
 
     @Test
     void standaloneNodeDelaysNoBatchForItsOwnLockWhichNeedsNoRenewal() throws Exception {
-        try (TestCluster<Coordination> cluster = start(1)) {
+        try (TestCluster<Coordination> cluster = TestCluster.start(1, builder -> {
+            Coordination recipes = Coordination.create();
+            builder.fixedVoters().mount(recipes.mount());
+            return recipes;
+        })) {
             Hold hold = cluster.get(1).lock("a").acquireBlocking();
             assertDelaysABatch(cluster, false);
             assertThat(hold.isValid()).isTrue();
