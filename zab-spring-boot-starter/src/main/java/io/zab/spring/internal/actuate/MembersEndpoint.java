@@ -84,6 +84,11 @@ public final class MembersEndpoint {
         if (!mayChange) {
             return forbidden("Actions");
         }
+        if (to != null && !action.equals("leader")) {
+            return new WebEndpointResponse<>(
+                    Map.of("error", "Only the action leader takes \"to\". Remove that parameter"),
+                    WebEndpointResponse.STATUS_BAD_REQUEST);
+        }
         ClusterOperations operations = new ClusterOperations(node, Responses.actor(security));
         return responses.await(timeout, deadline -> switch (action) {
             case "snapshot" -> operations.snapshot(deadline).thenApply(zxid -> Map.of("zxid", zxid.toString()));

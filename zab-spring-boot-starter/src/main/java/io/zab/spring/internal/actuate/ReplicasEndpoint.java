@@ -61,7 +61,7 @@ public final class ReplicasEndpoint {
             @Nullable Integer from,
             boolean force,
             Duration deadline) {
-        if (repair == null && from == null) {
+        if (repair == null && from == null && !force) {
             return operations.compare(deadline);
         }
         if (repair == null || from == null) {
