@@ -23,6 +23,7 @@ class EndpointInputsTest {
                 .withPropertyValues(
                         "management.endpoints.web.exposure.include=*",
                         MembersEndpoint.ACCESS + "=UNRESTRICTED",
+                        ReplicasEndpoint.ACCESS + "=UNRESTRICTED",
                         ConsoleEndpoint.PREFIX + ".access=UNRESTRICTED",
                         ConsoleEndpoint.PREFIX + ".secret=" + SECRET)
                 .run(context -> {

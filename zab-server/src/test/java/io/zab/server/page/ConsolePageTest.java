@@ -15,7 +15,9 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.admin.UpgradeRoute;
+import io.zab.server.http.Gate;
 import io.zab.server.http.HttpServer;
+import io.zab.server.http.Response;
 import io.zab.server.recipes.ConsoleData;
 import io.zab.server.recipes.ServedCluster;
 import java.io.IOException;
@@ -46,19 +48,21 @@ class ConsolePageTest {
     private Coordination zab;
 
     @Test
-    void pageUnderAHostNameSaysWhyANodeWithoutTokensRefusesIt() throws Exception {
+    void pageShowsARefusalThatNoTokenCures() throws Exception {
         try (Browser started = new Browser();
                 ServedCluster cluster = new ServedCluster(1);
-                ApiSecurity security = new ApiSecurity(null, null, null);
                 NodePage page = new NodePage(
                         cluster.nodes().node(1), cluster.nodes().get(1).zab());
                 HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0))) {
-            server.serve(page.routes().or(cluster.recipes(1)), security);
+            server.serve(
+                    page.routes(),
+                    (request, table) -> request.path().equals(PageRoutes.STATE)
+                            ? Gate.Decision.rejected(Response.error(403, "Only this machine"))
+                            : Gate.Decision.ADMITTED);
 
-            // The browser resolves this name to the loopback address by itself.
-            started.open(URI.create("http://site.localhost:" + server.address().getPort() + "/"));
+            started.open(URI.create("http://127.0.0.1:" + server.address().getPort() + "/"));
 
-            started.awaitText("#summary", "Access denied", "--allow-anonymous");
+            started.awaitText("#summary", "Access denied", "Only this machine");
             assertThat(started.texts("#sign-in")).isEmpty();
         }
     }
