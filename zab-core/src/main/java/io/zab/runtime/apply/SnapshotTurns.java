@@ -19,7 +19,8 @@ import java.util.function.Supplier;
  * <p>For example, an interval of 100,000 records has a step of 8,192. Three voters take their first snapshots at the
  * counters 98,304, 81,920 and 90,112. The first voter is already at its ideal position, and continues every 98,304
  * records. The second takes the earlier turn twice, at 155,648 and 229,376, and then follows the first by a third of
- * that distance.
+ * that distance. So the turns begin about 8,000 records apart, and spread out to 33,000 within four rounds. A requested
+ * snapshot brings them close again.
  */
 public final class SnapshotTurns {
     /** The share of the interval before which no turn is taken. */
