@@ -120,6 +120,11 @@ public interface ClusterAdmin {
      * with {@link OverloadedException} if four backups are running, and with {@link ZabException} if the file exists, cannot
      * be written, or would use up the {@link ZabNodeBuilder#diskReserve} on its disk. A failed backup leaves no file.
      *
+     * <p>A database's view may hold a copy on the data disk. If that disk falls below its reserve while the backup's disk
+     * hangs, the backup fails once a single write or fsync has taken 10 s plus four times the longest earlier one. A
+     * backup syncs every 32 MiB. With less than twice the reserve free, it starts with smaller steps, so a share of
+     * about 100 KiB/s suffices. If larger mounts precede the database, the first step can include their bytes.
+     *
      * @param file the file to create; it must not exist, but its directory must
      * @param deadline how long to wait for the backup
      * @return a future of the zxid up to which the backup holds the state
