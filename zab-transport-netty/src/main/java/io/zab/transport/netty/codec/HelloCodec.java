@@ -8,6 +8,10 @@ import io.zab.message.Opening;
 import io.zab.message.StorageId;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.wire.Wire;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +34,18 @@ public final class HelloCodec {
     /** A duration above one hour is rejected: it is a mistake, or an attempt to cause an overflow. */
     private static final long MICROS_MAX = Duration.ofHours(1).toNanos() / 1000;
 
+    private static final String RELEASE = readRelease();
+
     private HelloCodec() {}
+
+    /** The build writes the resource. The manifest would name the application's version if zab is merged into its jar. */
+    private static String readRelease() {
+        try (InputStream in = HelloCodec.class.getResourceAsStream("release.txt")) {
+            return in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     public static Wire.Frame encode(Hello hello, long number) {
         Opening opening = hello.opening();
@@ -61,6 +76,8 @@ public final class HelloCodec {
     public static Wire.Frame encode(Hello hello, long number, String address, @Nullable ClusterClaim claim) {
         Wire.Hello.Builder out = encode(hello, number).getHello().toBuilder()
                 .setAddress(address)
+                .setRelease(RELEASE)
+                // Release 0.15.0 reads these two flags.
                 .setNotes(true)
                 .setAnyPayloadLimit(true);
         if (claim != null) {

@@ -13,6 +13,7 @@ import io.zab.message.StorageId;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.Samples;
 import io.zab.transport.netty.Wiring;
+import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,29 +49,42 @@ public class WireFormatTest {
         return samples;
     }
 
-    private static byte[] hello(boolean formed) {
-        return Wiring.bytes(HelloCodec.encode(
-                new Hello(
-                        "orders",
-                        Samples.peers(1, 2, 3),
-                        Samples.SENDER,
-                        new Opening(
-                                new StorageId(Samples.uuid(3)),
-                                new BootId(Samples.uuid(5)),
-                                new Promise(4, PeerId.of(2)),
-                                Zxid.of(3, 17)),
-                        formed ? new FormationId(Samples.uuid(1)) : null,
-                        1 << 20,
-                        Duration.ofMillis(100),
-                        Duration.ofSeconds(1)),
-                7));
+    private static Hello hello(boolean formed) {
+        return new Hello(
+                "orders",
+                Samples.peers(1, 2, 3),
+                Samples.SENDER,
+                new Opening(
+                        new StorageId(Samples.uuid(3)),
+                        new BootId(Samples.uuid(5)),
+                        new Promise(4, PeerId.of(2)),
+                        Zxid.of(3, 17)),
+                formed ? new FormationId(Samples.uuid(1)) : null,
+                1 << 20,
+                Duration.ofMillis(100),
+                Duration.ofSeconds(1));
+    }
+
+    /** The hello as an endpoint sends it, but with a fixed release. */
+    private static byte[] completeHello() {
+        Wire.Frame.Builder frame = HelloCodec.encode(hello(true), 7, "a:1", null).toBuilder();
+        frame.getHelloBuilder().setRelease("0.16.0");
+        return Wiring.bytes(frame.build());
+    }
+
+    @Test
+    void helloNamesTheReleaseInThePom() throws IOException {
+        String release = HelloCodec.encode(hello(true), 7, "", null).getHello().getRelease();
+
+        assertThat(Path.of("pom.xml")).content().contains("<version>" + release + "</version>");
     }
 
     @Test
     void frameBytesMatchTheGoldenFile() throws Exception {
         StringBuilder frames = new StringBuilder();
-        append(frames, "Hello 1", hello(true));
-        append(frames, "Hello 2", hello(false));
+        append(frames, "Hello 1", Wiring.bytes(HelloCodec.encode(hello(true), 7)));
+        append(frames, "Hello 2", Wiring.bytes(HelloCodec.encode(hello(false), 7)));
+        append(frames, "Hello 3", completeHello());
         for (Map.Entry<String, Message> sample : samples().entrySet()) {
             append(frames, sample.getKey(), Wiring.bytes(List.of(sample.getValue())));
         }
