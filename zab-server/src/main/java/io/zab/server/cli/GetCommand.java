@@ -19,7 +19,8 @@ final class GetCommand extends ClientCommand {
 
     @CommandLine.Option(
             names = "--local",
-            description = "Read the node's local state. Needs no quorum, but may be stale.")
+            description =
+                    "Read the node's local state. It may be stale, and needs no quorum once the node has caught up.")
     private boolean local;
 
     @CommandLine.Option(names = "--raw", description = "Print the value's bytes without a trailing newline.")
