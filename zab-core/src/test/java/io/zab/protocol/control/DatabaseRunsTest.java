@@ -148,8 +148,28 @@ class DatabaseRunsTest {
     }
 
     @Test
+    void snapshotThatDiffersInOnlyOneComparisonSuspendsNoNode() {
+        forEachSeed(Contents.UNORDERED, () -> {
+            replica(second).compare(false);
+            run(10);
+            cluster.directory(first).format = 1;
+            replica(second).compare(true);
+            await("a difference", id -> reports(id, 1));
+            cluster.directory(first).format = 0;
+            run(10);
+
+            assertThat(cluster.voters).allMatch(this::serves);
+        });
+    }
+
+    @Test
     void restartsThatChangeHowASnapshotIsWrittenSuspendNoNode() {
         forEachSeed(Contents.UNORDERED, () -> {
+            replica(second).compare(false);
+            run(10);
+            cluster.directory(first).format = 1;
+            restart(first);
+            run(100);
             cluster.faulty = true;
             for (int round = 0; round < 30; round++) {
                 PeerId id = PeerId.of(1 + cluster.random.nextInt(3));

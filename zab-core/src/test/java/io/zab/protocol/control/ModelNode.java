@@ -45,7 +45,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         /** Changes the digest, but not the rows. */
         int otherChecksum;
 
-        /** Changes the bytes of a snapshot, but not the state. Only a restart changes it. */
+        /** Changes the bytes of a snapshot, but not the state. */
         int format;
 
         boolean corrupt;
