@@ -115,7 +115,7 @@ class TypedSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            id(3) is not in peers(...)    | zab.id=3 is not in zab.peers  | --id 3 is not in --cluster
+            id(3) is not in peers(...)    | zab.id=3 is not in zab.peers  | --id 3 is not in --peers
             raise memoryBudget(...)       | raise zab.memory-budget       | raise --memory-budget
             without joinOnly()            | without zab.join-only=true    | without --join-only
             timeouts(...): heartbeat is 1 | zab.timeouts.heartbeat is 1   | --heartbeat is 1

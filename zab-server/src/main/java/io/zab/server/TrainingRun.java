@@ -35,7 +35,7 @@ public final class TrainingRun {
                     terminal,
                     "node",
                     "--id=1",
-                    "--cluster=1=" + peer,
+                    "--peers=1=" + peer,
                     "--http=" + http,
                     "--data=" + Path.of(args[0], "data"),
                     "--shared-key=" + key,

@@ -15,7 +15,7 @@ public enum Key {
     ENABLED("enabled", "", ""),
     STANDALONE("standalone", "", "--standalone", ZAB, SPRING, NODE),
     ID("id", "id", "--id", ZAB, SPRING, NODE),
-    PEERS("peers", "peers", "--cluster", ZAB, SPRING, NODE),
+    PEERS("peers", "peers", "--peers", ZAB, SPRING, NODE),
     OBSERVER("observer", "observer", "--observer", ZAB, SPRING, NODE),
     DYNAMIC_MEMBERSHIP("dynamic-membership", "dynamicMembership", "--dynamic", ZAB, SPRING, NODE),
     FOLLOW_PEERS("follow-peers", "followPeers", "--follow-peers", ZAB, SPRING, NODE),

@@ -29,7 +29,7 @@ final class MembersCommand extends LeaderCommand {
             names = "--add",
             paramLabel = "ID,...",
             description = "Make these nodes voters. Start them first, with the current and the new"
-                    + " voters in --cluster. The command waits until they have caught up.")
+                    + " voters in --peers. The command waits until they have caught up.")
     private List<String> add = List.of();
 
     @CommandLine.Option(
@@ -40,7 +40,7 @@ final class MembersCommand extends LeaderCommand {
 
     @CommandLine.Option(
             names = "--settings-updated",
-            description = "Confirm that every voter will have all new voters in --cluster at its next start.")
+            description = "Confirm that every voter will have all new voters in --peers at its next start.")
     private boolean settingsUpdated;
 
     MembersCommand(Terminal terminal) {
@@ -127,7 +127,7 @@ final class MembersCommand extends LeaderCommand {
                     (id, address) -> out.printf("node %-5s %s%n", id, Terminal.escape(String.valueOf(address))));
         }
         if (added + removed > 0) {
-            out.println("List the voters in zab.peers (--cluster) for the next start of every node.");
+            out.println("List the voters in zab.peers (--peers) for the next start of every node.");
         }
         if (removed > 0) {
             out.println(

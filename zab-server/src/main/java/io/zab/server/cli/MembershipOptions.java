@@ -15,7 +15,7 @@ final class MembershipOptions {
     private static final Set<String> NEUTRAL = Set.of("--json", "--log", "--until-stdin-closes");
 
     private static final Pattern FOR_CLUSTERS = Pattern.compile(
-            "--(id|cluster|dynamic|follow-peers|observer|join-only|cluster-id|bootstrap-wait|bind|shared-key|tls-.*|allow-plaintext)");
+            "--(id|peers|dynamic|follow-peers|observer|join-only|cluster-id|bootstrap-wait|bind|shared-key|tls-.*|allow-plaintext)");
 
     @CommandLine.Option(
             names = "--standalone",
@@ -25,14 +25,14 @@ final class MembershipOptions {
     @CommandLine.Option(
             names = "--id",
             paramLabel = "N",
-            description = "This node's id. Required, and must be listed in --cluster, except with --observer.")
+            description = "This node's id. Required, and must be listed in --peers, except with --observer.")
     private @Nullable Integer id;
 
     @CommandLine.Option(
-            names = {"--cluster", "--peers"},
+            names = {"--peers", "--cluster"},
             paramLabel = "ID=HOST:PORT,...",
             description = "The id and peer address of every voter. A new cluster needs the same list on all nodes.")
-    private @Nullable String cluster;
+    private @Nullable String peers;
 
     @CommandLine.Option(
             names = "--dynamic",
@@ -41,7 +41,7 @@ final class MembershipOptions {
 
     @CommandLine.Option(
             names = "--follow-peers",
-            description = "Change the voters once all nodes of an edited --cluster have been restarted with it.")
+            description = "Change the voters once all nodes of an edited --peers have been restarted with it.")
     boolean followPeers;
 
     @CommandLine.Option(
@@ -52,7 +52,7 @@ final class MembershipOptions {
     /** Reports a usage error if the options of a command without other settings are incomplete. */
     void check(Command command, Values values) {
         List<String> given = command.givenOptions();
-        // A start script that has lost --cluster must fail, or each of its nodes would grant the same lock.
+        // A start script that has lost --peers must fail, or each of its nodes would grant the same lock.
         standalone |= NEUTRAL.containsAll(given);
         if (standalone) {
             for (String option : given) {
@@ -61,16 +61,16 @@ final class MembershipOptions {
                 }
             }
             values.set(Key.STANDALONE, "true");
-        } else if (cluster == null) {
-            throw command.misused("--cluster is missing; list the voters, or use --standalone for a single node");
+        } else if (peers == null) {
+            throw command.misused("--peers is missing; list the voters, or use --standalone for a single node");
         } else if (id == null && !observer) {
             throw command.misused(
-                    "--id is missing; give one of the ids in --cluster, or use --observer for a node that does not vote");
+                    "--id is missing; give one of the ids in --peers, or use --observer for a node that does not vote");
         }
     }
 
     /** Returns whether the flags say which cluster this is. Call {@link #check} first. */
     boolean definesCluster() {
-        return standalone || cluster != null;
+        return standalone || peers != null;
     }
 }

@@ -55,11 +55,11 @@ import picocli.CommandLine;
             "",
             "Example (node 1 of 3):",
             "  node --id 1 --data DIR --http 8081 \\",
-            "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403",
+            "       --peers 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403",
             "",
             "Example (an observer):",
             "  node --observer --http 8091 \\",
-            "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
+            "       --peers 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
 class NodeCommand extends ServingCommand {
     @CommandLine.Mixin
@@ -85,7 +85,7 @@ class NodeCommand extends ServingCommand {
             names = "--name",
             paramLabel = "NAME",
             description =
-                    "The cluster's name. Default: default, as in the library; for node with --cluster or --standalone: example")
+                    "The cluster's name. Default: default, as in the library; for node with --peers or --standalone: example")
     @Nullable
     String name;
 

@@ -3,6 +3,7 @@ package io.zab.server.program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -83,10 +84,12 @@ public abstract class Command implements Callable<Integer> {
         return spec.commandLine().getParseResult().originalArgs();
     }
 
-    /** Returns the long names of the options that were given. */
+    /** Returns the first long name of each option that was given, even if it was given by an alias. */
     public final List<String> givenOptions() {
         return spec.commandLine().getParseResult().matchedOptions().stream()
-                .map(CommandLine.Model.OptionSpec::longestName)
+                .flatMap(option -> Stream.of(option.names())
+                        .filter(name -> name.startsWith("--"))
+                        .limit(1))
                 .toList();
     }
 

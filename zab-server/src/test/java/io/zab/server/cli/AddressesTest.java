@@ -57,7 +57,7 @@ class AddressesTest {
                 "ftp://a:1|http:// or https://",
                 "https://secret@a:x?secret|\"https://a:x\"",
                 "${HOST}:1|unexpanded variable",
-                "1=a:7401|--cluster",
+                "1=a:7401|--peers",
                 "::1:8081|more than one colon",
                 "my_node:1|underscore",
                 "http://|no valid host",

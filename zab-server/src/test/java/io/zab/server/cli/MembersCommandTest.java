@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @Tag("long")
 class MembersCommandTest {
-    private static final String ONE = " --cluster 1=127.0.0.1:7401";
+    private static final String ONE = " --peers 1=127.0.0.1:7401";
     private static final String TWO = ONE + ",2=127.0.0.1:7402";
 
     @TempDir
@@ -59,7 +59,7 @@ class MembersCommandTest {
                 .contains("nothing was changed", "Node 7 is not a voter")
                 .doesNotContain("complete");
         assertThat(shell.run(1, "members --add 2 --server 8081").err())
-                .contains("--settings-updated", "--cluster")
+                .contains("--settings-updated", "--peers")
                 .doesNotContain("()");
         assertThat(shell.run(1, "members --remove 1 --server 8081").err()).contains("0 voters");
         assertThat(refusalAtDeadline("members --add 7 --remove 1 --server 8081 --settings-updated"))
@@ -110,8 +110,8 @@ class MembersCommandTest {
 
     @Test
     void nodeRunsStandaloneOnlyOnRequestAndCanThenGrow() throws Exception {
-        assertThat(shell.run(2, "node --data n1 --http 8081").err()).contains("--cluster is missing");
-        assertThat(shell.run(2, "node --standalone" + ONE).err()).contains("cannot be combined with --cluster");
+        assertThat(shell.run(2, "node --data n1 --http 8081").err()).contains("--peers is missing");
+        assertThat(shell.run(2, "node --standalone" + ONE).err()).contains("cannot be combined with --peers");
         assertThat(shell.run(2, "node --id 1 --http 8081" + ONE).err()).contains("--data is missing");
         CommandRun standalone = shell.node("--standalone --data n1 --http 8081");
         shell.json("put a 1 --server 8081");
@@ -195,7 +195,7 @@ class MembersCommandTest {
     void observerWithAVotersIdIsAUsageError() throws Exception {
         assertThat(shell.run(2, "node --observer --id 1 --data o --http 8091" + ONE)
                         .err())
-                .contains("--observer is set, but --id 1 is in --cluster");
+                .contains("--observer is set, but --id 1 is in --peers");
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -280,6 +280,6 @@ class ZookeeperServeTest {
 
         assertThat(shell.run(2, serve).err())
                 .contains("server.N", "same address")
-                .doesNotContain("--cluster");
+                .doesNotContain("--peers");
     }
 }
