@@ -53,7 +53,9 @@ public final class Failures {
         List<String> names = new ArrayList<>(command.subcommands().keySet());
         command.options().stream()
                 .filter(option -> !option.hidden())
-                .forEach(option -> names.add(option.longestName()));
+                .flatMap(option -> Stream.of(option.names()))
+                .filter(name -> name.startsWith("--"))
+                .forEach(names::add);
         List<String> similar = Suggestions.similar(word, names);
         if (!similar.isEmpty()) {
             terminal.err().println("Did you mean " + String.join(" or ", similar) + "?");
