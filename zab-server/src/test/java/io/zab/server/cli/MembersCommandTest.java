@@ -94,7 +94,7 @@ class MembersCommandTest {
                         .err())
                 .contains("--cluster-id orders is not a cluster id");
 
-        shell.node("--id 1 --data n1 --http 8081 --join-only --bind 0.0.0.0" + ONE);
+        shell.node("--id 1 --data n1 --http 8081 --join-only --bind 127.0.0.1" + ONE);
 
         assertThat(shell.run(0, "status --server 8081 --timeout 60000").out()).contains("without --join-only");
     }
@@ -123,7 +123,8 @@ class MembersCommandTest {
                     .isEqualTo(403);
             assertThat(client.ask("DELETE /jobs/a", "X-Forwarded-For: 192.0.2.1")
                             .status())
-                    .isEqualTo(404);
+                    .isEqualTo(403);
+            assertThat(client.ask("DELETE /jobs/a").status()).isEqualTo(404);
             assertThat(client.ask("DELETE /holds/a/1", "X-Forwarded-For: 192.0.2.1")
                             .status())
                     .isEqualTo(403);
