@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -164,7 +165,10 @@ final class DocumentedServers implements AutoCloseable {
             String settings = Files.readString(Path.of("src/dist/conf/zab.properties"))
                     + "zab.transport.bind-host=127.0.0.1\nzab.timeouts.follower=5s\nzab.timeouts.leader=4500ms\n"
                     + "zab.id=" + id + "\n" + edits.get(id);
-            Path file = Files.writeString(directory.resolve(id + ".properties"), localize(id, settings));
+            // An operator replaces the line of a key that the file already has.
+            Map<String, String> lines = new LinkedHashMap<>();
+            localize(id, settings).lines().forEach(line -> lines.put(line.split("=", 2)[0], line));
+            Path file = Files.write(directory.resolve(id + ".properties"), lines.values());
             running.put(id, shell.start("start --config " + file, "://"));
         }
     }
