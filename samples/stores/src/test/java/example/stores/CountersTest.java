@@ -28,7 +28,7 @@ import org.rocksdb.RocksDB;
 class CountersTest {
     static Mount<Command, Long, Counters> addCounters(ZabNodeBuilder builder) {
         var counters = Counters.newMount();
-        builder.dynamicMembership().mount(counters);
+        builder.mount(counters);
         return counters;
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SearchIndexTest {
     static Mount<Command, Boolean, SearchIndex> addIndex(ZabNodeBuilder builder) {
         var index = SearchIndex.newMount();
-        builder.dynamicMembership().mount(index);
+        builder.mount(index);
         return index;
     }
 

@@ -36,10 +36,9 @@ public final class SettingsCheck {
             return null;
         }
         if (otherVoters(settings, configurations) != null) {
-            return "the cluster was formed by the peers " + formed.voters().keySet() + ", here peers(...) lists "
-                    + settings.voters()
-                    + ". List the original peers, or use dynamicMembership() if the voters were changed or "
-                    + "restored from a backup";
+            return "the cluster has the voters " + formed.voters().keySet() + ", but peers(...) lists "
+                    + settings.voters() + ", and this node has fixed voters. List those voters, or remove fixedVoters()"
+                    + " if they were changed or restored from a backup";
         }
         return null;
     }

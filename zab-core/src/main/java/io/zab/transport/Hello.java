@@ -106,11 +106,11 @@ public record Hello(
         if (mine.listens() != theirs.listens()) {
             Hello observer = mine.listens() ? theirs : mine;
             Hello listening = mine.listens() ? mine : theirs;
-            return "fixed voters admit no observer: peer " + observer.peer + " is an observer, but peer "
-                    + listening.peer
-                    + " runs at feature level 1. Restart every voter with dynamicMembership()";
+            return "node " + observer.peer + " is an observer, but node " + listening.peer
+                    + " has fixed voters, which admit none. Restart every voter without fixedVoters(), and with the"
+                    + " current release";
         }
-        String dynamic = ". To change the voters, first restart every peer with dynamicMembership()";
+        String dynamic = ". To change the voters, first restart every node without fixedVoters()";
         if (!mine.voters.contains(theirs.peer)) {
             return "peer " + theirs.peer + " is not among the peers that peer " + mine.peer + " was configured with, "
                     + mine.voters + ". Correct peers(...) or id(...)" + dynamic;

@@ -65,9 +65,9 @@ public interface Transport extends AutoCloseable {
     default Endpoint open(
             Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener, int level) {
         if (level != 1) {
-            throw new StartException("Cannot start peer " + hello.get().peer() + ": its transport, "
-                    + getClass().getName() + ", does not support feature level " + level
-                    + ". Use NettyTransport or InMemoryNetwork, or remove dynamicMembership() and observer()");
+            throw new StartException("Cannot start node " + hello.get().peer() + ": its transport, "
+                    + getClass().getName() + ", supports only fixed voters. Use NettyTransport or InMemoryNetwork, or"
+                    + " remove dynamicMembership(), followPeers() and observer()");
         }
         return open(hello, addresses, listener);
     }

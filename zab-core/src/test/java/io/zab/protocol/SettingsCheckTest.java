@@ -60,8 +60,8 @@ class SettingsCheckTest {
     @Test
     void reportsDifferentPeerList() {
         assertThat(SettingsCheck.contradiction(settings(4, 1 << 20), sealed()))
-                .isEqualTo("the cluster was formed by the peers [1, 2, 3], here peers(...) lists [1, 2, 3, 4]. List the"
-                        + " original peers, or use dynamicMembership() if the voters were changed or restored"
+                .isEqualTo("the cluster has the voters [1, 2, 3], but peers(...) lists [1, 2, 3, 4], and this node has"
+                        + " fixed voters. List those voters, or remove fixedVoters() if they were changed or restored"
                         + " from a backup");
     }
 

@@ -197,7 +197,7 @@ class ObserverIdTest {
 
         assertThatThrownBy(node(storage).observer().transport(old)::start)
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("does not support feature level 2");
+                .hasMessageContaining("supports only fixed voters");
         write(start(node(storage).observer()), "line");
     }
 }

@@ -135,13 +135,13 @@ class HelloTest {
     @Test
     void refusalOfAnObserverBeginsWithTheFixedVoters() {
         assertThat(Hello.whyNotLinked(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000)))
-                .startsWith("fixed voters admit no observer")
-                .contains("dynamicMembership()");
+                .startsWith("node 9 is an observer")
+                .contains("fixedVoters()");
     }
 
     @Test
     void levelOneRefusesObserversAndJoinersAndNamesTheSetting() {
-        assertRefused(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000), "peer 1 runs at feature level 1");
-        assertRefused(usual(1), hello(4, "orders", ids(1, 2, 3, 4), null, 1000), "dynamicMembership()");
+        assertRefused(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000), "node 1 has fixed voters");
+        assertRefused(usual(1), hello(4, "orders", ids(1, 2, 3, 4), null, 1000), "fixedVoters()");
     }
 }

@@ -164,7 +164,7 @@ class TypedSettingsTest {
                             .admin()
                             .change(VoterChange.create().add(2), Duration.ofSeconds(3))
                             .get())
-                    .hasMessageContaining("zab.dynamic-membership=true");
+                    .hasMessageContaining("without zab.dynamic-membership=false");
         }
     }
 

@@ -138,7 +138,7 @@ class EndpointsTest {
                     assertError(
                             endpoint.changeVoters(SecurityContext.NONE, two, null, null, null),
                             409,
-                            "zab.dynamic-membership=true");
+                            "without zab.dynamic-membership=false");
                 });
     }
 

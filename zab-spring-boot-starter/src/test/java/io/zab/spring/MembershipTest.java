@@ -111,7 +111,7 @@ class MembershipTest {
                                 () -> String.valueOf(health(observer, "zab")
                                                 .getDetails()
                                                 .get("reason"))
-                                        .contains("zab.dynamic-membership=true"))));
+                                        .contains("without zab.dynamic-membership=false"))));
     }
 
     @Test

@@ -125,9 +125,9 @@ final class ElectionDiagnostics {
                     && leader != null
                     && !leader.equals(context.self)
                     && context.links.to(leader) == null) {
-                return ". Peer " + link.peer + " follows peer " + leader
-                        + ", to which this peer has no link. That peer is unreachable, or has fixed voters."
-                        + " Check that it runs at feature level 2, with dynamicMembership()";
+                return ". Node " + link.peer + " follows node " + leader
+                        + ", to which this node has no link. That node is unreachable, or has fixed voters."
+                        + " Check that it runs without fixedVoters()";
             }
         }
         return "";

@@ -39,9 +39,8 @@ final class ChangeGuards {
 
     /** Explains that these peers prevent the use of level 2. */
     static String upgradeAdvice(Collection<PeerId> peers) {
-        return "fixed voters allow no observers or voter changes, which need feature level 2 on every connected voter: peers "
-                + peers
-                + " run at level 1. Restart them with dynamicMembership()";
+        return "nodes " + peers + " have fixed voters, which allow no observers or voter changes. Restart them without"
+                + " fixedVoters(), and with the current release";
     }
 
     /** Whether a quorum has confirmed, since the request arrived, that no later leader exists. */
@@ -116,9 +115,8 @@ final class ChangeGuards {
             return null;
         }
         if (added && !listed.contains(peer)) {
-            return "peer " + peer
-                    + " was started with observer() and opens no port, so it cannot vote. " + "Restart it with "
-                    + "dynamicMembership() and with " + after + " in peers(...)";
+            return "peer " + peer + " was started with observer() and opens no port, so it cannot vote. Restart it"
+                    + " without that, and with " + after + " in peers(...)";
         }
         // Of any two voters, one must know the address of the other.
         if (added && !after.stream().allMatch(voter -> listed.contains(voter) || reaches(voter, peer))) {
@@ -186,7 +184,7 @@ final class ChangeGuards {
             String error = describeError(peer);
             return "peer " + peer + " is not connected" + error
                     + (error.isEmpty() ? ". Start it" : ". If it is not running, start it")
-                    + " with dynamicMembership() and with " + after + " in peers(...), and repeat the request";
+                    + " with " + after + " in peers(...), and repeat the request";
         }
         FollowerProgress follower = followers.of(peer);
         String unfit = unfitReason(peer, follower);

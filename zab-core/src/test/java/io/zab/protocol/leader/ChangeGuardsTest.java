@@ -64,8 +64,8 @@ class ChangeGuardsTest {
     @Test
     void refusesWhileLevelOneVoterIsConnected() {
         Node old = cluster.start(1, 1, ids(1, 2, 3), cluster.node(1).disk);
-        assertThat(refusedAtOnce(ids(), ids(2))).contains("peers [1] run at level 1", "dynamicMembership()");
-        assertThat(old.change(ids(), ids(2), false).refusal()).contains("peers [1] run at level 1");
+        assertThat(refusedAtOnce(ids(), ids(2))).contains("nodes [1] have fixed voters", "fixedVoters()");
+        assertThat(old.change(ids(), ids(2), false).refusal()).contains("nodes [1] have fixed voters");
         assertThat(leader.peer.status().members().level()).isEqualTo(1);
     }
 

@@ -135,7 +135,7 @@ class ObserversTest {
         Node old = cluster.start(1, 1, ids(1, 2, 3), cluster.node(1).disk);
         Node observer = observer(40, false);
         assertThat(refusalOf(observer))
-                .containsSubsequence("fixed voters", "peers [1] run at level 1", "dynamicMembership()");
+                .containsSubsequence("nodes [1] have fixed voters", "no observers", "fixedVoters()");
         cluster.start(1, 2, ids(1, 2, 3), old.disk);
         write(observer, "after the upgrade");
     }
@@ -148,7 +148,7 @@ class ObserversTest {
         Node observer = observer(40, false);
         cluster.runRounds(10);
         assertThat(observer.peer.status().notReadyReason())
-                .containsSubsequence("follows peer 3", "fixed voters", "feature level 2");
+                .containsSubsequence("follows node 3", "fixed voters", "fixedVoters()");
     }
 
     @Test

@@ -62,6 +62,9 @@ public final class Advice {
     private static String option(MatchResult found, Function<Key, String> names) {
         String option = found.group(2);
         String argument = found.group(3);
+        if (option.equals("fixedVoters")) {
+            return names.apply(Key.DYNAMIC_MEMBERSHIP) + "=false";
+        }
         boolean isPlainWord =
                 found.group(1) == null && argument == null && option.chars().noneMatch(Character::isUpperCase);
         return isPlainWord ? option : GROUPS.getOrDefault(option, rename(found.group(), option, argument, names));

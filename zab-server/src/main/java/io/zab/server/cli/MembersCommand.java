@@ -145,7 +145,7 @@ final class MembersCommand extends LeaderCommand {
                 + (isObserver(members, self) ? " (a voter may know more)" : ""));
         boolean fixed = Long.valueOf(1).equals(members.get("level"));
         out.println("level      " + members.get("level")
-                + (fixed ? ": observers and voter changes need --dynamic on every voter" : ""));
+                + (fixed ? ": fixed voters, which allow no observers or voter changes" : ""));
     }
 
     static boolean isObserver(Map<?, ?> members, @Nullable Object id) {

@@ -63,7 +63,7 @@ class MembersCommandTest {
                 .doesNotContain("()");
         assertThat(shell.run(1, "members --remove 1 --server 8081").err()).contains("0 voters");
         assertThat(refusalAtDeadline("members --add 7 --remove 1 --server 8081 --settings-updated"))
-                .contains("peer 7 is not connected", "--dynamic");
+                .contains("peer 7 is not connected", "in --cluster");
         assertThat(shell.run(0, "members --server 8081").out())
                 .contains(
                         "voters     1\n",
@@ -204,7 +204,7 @@ class MembersCommandTest {
     void routeRejectsBadRequestsAndAFixedClusterRefusesChanges() throws Exception {
         shell.node("--dynamic=false --id 1 --data n1 --http 8081" + ONE);
 
-        assertThat(shell.run(1, "members --add 2 --server 8081").err()).contains("Restart them with --dynamic");
+        assertThat(shell.run(1, "members --add 2 --server 8081").err()).contains("without --dynamic=false");
         assertThat(shell.json("members --server 8081")).containsEntry("level", 1L);
         for (String query :
                 "|add=|add=x|add=%zz|add=2&add=3|add=2&remove=2|add=2&remvoe=1|add=2&settingsUpdated=yes|add=2&timeout=0"

@@ -115,7 +115,7 @@ public abstract class DynamicTransportConformance extends TransportFixture {
         for (TestPeer side : List.of(observer, old)) {
             side.next(
                     LinkEvent.Unreachable.class,
-                    event -> String.valueOf(event.why()).contains("peer 1 runs at feature level 1"));
+                    event -> String.valueOf(event.why()).contains("node 1 has fixed voters"));
         }
         assertEquals(0, observer.idInUseCalls());
     }

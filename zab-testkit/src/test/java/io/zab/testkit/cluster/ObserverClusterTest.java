@@ -112,7 +112,7 @@ class ObserverClusterTest {
         try (TestCluster<Sum> cluster = TestCluster.start(
                 3, (id, builder) -> Sum.addTo(id == 3 && !upgraded.get() ? builder.fixedVoters() : builder))) {
             int observer = cluster.addObserver();
-            cluster.await(() -> lacksBecause(cluster.node(observer), "peer 3 runs at feature level 1"));
+            cluster.await(() -> lacksBecause(cluster.node(observer), "node 3 has fixed voters"));
             assertThat(cluster.node(observer).status().ready()).isFalse();
 
             upgraded.set(true);

@@ -200,7 +200,7 @@ class VoterChangeClusterTest {
                 ZabNode first = cluster.node(1);
                 cluster.await(() -> cluster.node(cluster.awaitLeader()).status().peers().stream()
                         .allMatch(peer -> peer.connected()));
-                assertRefused(cluster, NONE.remove(2)).hasMessageContaining("dynamicMembership()");
+                assertRefused(cluster, NONE.remove(2)).hasMessageContaining("fixedVoters()");
                 cluster.await(() -> first.admin().members().level() == 1);
                 upgraded.set(id);
                 cluster.restart(id);
