@@ -70,6 +70,8 @@ final class FixtureCluster implements AutoCloseable {
                 : ZabNode.builder().dataDir(dataDir(id));
         if (dynamic) {
             builder.dynamicMembership();
+        } else {
+            builder.fixedVoters();
         }
         ZabNode node = builder.cluster("fixture")
                 .id(id)

@@ -42,11 +42,7 @@ class ProductionTest extends ProductionPage {
         String release = BaselineRelease.exampleJar().toString();
         var untagged = SeatsProcesses.untaggedSeats();
         classPath = processes.compile("untagged", CLASS_PATH, untagged, TUTORIAL, PAGE);
-        bookWithTheTutorial(processes.compile(
-                "old",
-                release,
-                source -> untagged.apply(source).replace("builder.preferDynamicMembership();", ""),
-                TUTORIAL));
+        bookWithTheTutorial(processes.compile("old", release, untagged, TUTORIAL));
         for (int id = 1; id <= 3; id++) {
             processes.kill(id);
             processes.start(classPath, id, peers);
