@@ -3,7 +3,6 @@ package io.zab.micrometer;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.node.console.Backlog;
 import io.zab.recipes.internal.node.console.JobHealth;
-import io.zab.recipes.internal.process.job.ControlHandle;
 import io.zab.recipes.job.JobStatus;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -95,7 +94,7 @@ final class DiscoveredAlerts {
     }
 
     private Optional<JobStatus> job(String name) {
-        return ControlHandle.knownStatus(recipes.jobControl(name));
+        return JobHealth.knownStatus(recipes.jobControl(name));
     }
 
     /** Removes the series from every registry. */

@@ -9,8 +9,8 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.node.console.Backlog;
 import io.zab.recipes.internal.node.console.Budgets;
+import io.zab.recipes.internal.node.console.JobHealth;
 import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.job.ControlHandle;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import java.util.ArrayList;
@@ -241,7 +241,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     }
 
     private void bindLastSuccess(Meters meters, String job) {
-        JobGauges.bindLastSuccess(meters, job, () -> ControlHandle.knownStatus(recipes.jobControl(job)));
+        JobGauges.bindLastSuccess(meters, job, () -> JobHealth.knownStatus(recipes.jobControl(job)));
     }
 
     private void bindName(Meters meters, String name) {

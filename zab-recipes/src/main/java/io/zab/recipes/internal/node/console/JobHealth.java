@@ -2,10 +2,13 @@ package io.zab.recipes.internal.node.console;
 
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.process.job.ControlHandle;
+import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What the alerts need to know about a job in this node's state.
@@ -29,5 +32,10 @@ public record JobHealth(String job, int runners, boolean lastFailed) {
             jobs.add(new JobHealth(row.key(), runners, row.value().past().outcome() == JobStatus.Outcome.FAILED));
         }
         return jobs;
+    }
+
+    /** See {@link ControlHandle#knownStatus}. */
+    public static Optional<JobStatus> knownStatus(JobControl job) {
+        return ((ControlHandle) job).knownStatus();
     }
 }

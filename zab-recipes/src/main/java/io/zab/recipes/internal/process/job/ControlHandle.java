@@ -53,10 +53,9 @@ public class ControlHandle implements JobControl {
     }
 
     /** Like {@link #localStatus}, for meters: it is empty where that method would wait for a quorum. */
-    public static Optional<JobStatus> knownStatus(JobControl job) {
-        ControlHandle handle = (ControlHandle) job;
-        return Optional.ofNullable(handle.process.views().known(new Query.JobInfo(handle.name)))
-                .flatMap(handle::statusIn);
+    public Optional<JobStatus> knownStatus() {
+        return Optional.ofNullable(process.views().known(new Query.JobInfo(name)))
+                .flatMap(this::statusIn);
     }
 
     private Optional<JobStatus> statusIn(Answer answer) {
