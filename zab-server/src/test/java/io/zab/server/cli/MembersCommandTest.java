@@ -113,7 +113,7 @@ class MembersCommandTest {
         assertThat(shell.run(2, "node --data n1 --http 8081").err()).contains("--peers is missing");
         assertThat(shell.run(2, "node --standalone" + ONE).err()).contains("cannot be combined with --peers");
         assertThat(shell.run(2, "node --id 1 --http 8081" + ONE).err()).contains("--data is missing");
-        CommandRun standalone = shell.node("--standalone --data n1 --http 8081 --allow-anonymous");
+        CommandRun standalone = shell.node("--standalone --data n1 --http 8081");
         shell.json("put a 1 --server 8081");
         assertThat(standalone.err()).contains("runs standalone");
         RawClient.await("the activation of the recipes", () -> recipesAreActive(8081));
