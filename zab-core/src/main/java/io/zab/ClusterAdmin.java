@@ -26,20 +26,23 @@ public interface ClusterAdmin {
      *
      * @see ZabNodeBuilder#clusterId
      */
-    @Nullable String clusterId();
+    @Nullable
+    String clusterId();
 
     /**
      * Returns which of the cluster's data this node skips, or null if it has all of it. An observer skips the state
      * machines that it lacks, and then cannot become a voter or write a backup. When it is started with such a state
      * machine, it copies the state again, and may leave its earlier files in a {@linkplain NodeStatus#quarantine quarantine folder}.
      */
-    @Nullable String incompleteReason();
+    @Nullable
+    String incompleteReason();
 
     /**
      * Returns why this node may be unable to send a full copy of its {@linkplain OnDiskState database} to a new node, or null. The last
      * copy failed, {@code sync} or {@code writeTo} hangs, the disk lacks space, or its rows differ from a majority's. The node still serves.
      */
-    @Nullable String fullCopyProblem();
+    @Nullable
+    String fullCopyProblem();
 
     /**
      * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
@@ -146,7 +149,8 @@ public interface ClusterAdmin {
      * observers. The last two wait at least 100 times as long as hashing the state took. The comparison at a start covers only the
      * {@linkplain StateDigest#of own digests} of the voters and the new node; a full one follows a minute or more later.
      */
-    @Nullable ReplicaComparison lastComparison();
+    @Nullable
+    ReplicaComparison lastComparison();
 
     /**
      * Compares the {@linkplain ComparableState#replicaDigest digests} of all replicas at one log position. It needs a
@@ -182,5 +186,6 @@ public interface ClusterAdmin {
      * {@link #repair}, and while it is {@linkplain StateDigest#of in the minority}, also after a restart. It is then live but
      * not ready, and {@link ZabNode#awaitMountsActive} does not wait.
      */
-    @Nullable String suspendedReason();
+    @Nullable
+    String suspendedReason();
 }

@@ -95,13 +95,15 @@ public interface MountHost {
     void requestVersion();
 
     /** Returns why the peer list makes this node fail its readiness check, with the remedy, or null. */
-    @Nullable String peerListProblem();
+    @Nullable
+    String peerListProblem();
 
     /** Returns a clause that names the nodes which hold the requested version back. */
     String describeInactiveVersion();
 
     /** Returns why the voters hold this mount's next version back, with the remedy. It is null if they do not, or if this node is not ready. */
-    @Nullable String heldUpgrade();
+    @Nullable
+    String heldUpgrade();
 
     /** Returns whether the node has caught up since its start. Until then, its state may be empty or a step of the replay. */
     default boolean hasCaughtUp() {

@@ -82,8 +82,8 @@ class LevelDowngradeTest {
             replaceFirstVoter(100_000);
             cluster.close(2);
 
-            assertThatThrownBy(() ->
-                            cluster.start(2, builder -> builder.peers(OLD).fixedVoters()))
+            assertThatThrownBy(
+                            () -> cluster.start(2, builder -> builder.peers(OLD).fixedVoters()))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("[2, 3, 4]");
 

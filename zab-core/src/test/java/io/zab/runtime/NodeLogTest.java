@@ -144,7 +144,8 @@ class NodeLogTest {
             cluster.leader();
             cluster.close(1);
             cluster.start(1, ZabNodeBuilder::followPeers);
-            cluster.await("the wait", () -> lines.stream().anyMatch(line -> line.contains("do not run with that list")));
+            cluster.await(
+                    "the wait", () -> lines.stream().anyMatch(line -> line.contains("do not run with that list")));
             cluster.start(2, ZabNodeBuilder::followPeers);
             cluster.start(3, ZabNodeBuilder::followPeers);
 

@@ -84,7 +84,8 @@ class StartStatusTest {
                         .mapToObj(id -> new PeerAddress(PeerId.of(id), "memory-" + id, 1))
                         .toList();
                 try (RuntimeCluster cluster = new RuntimeCluster("voters-" + size, 1)) {
-                    ZabNode node = cluster.start(1, builder -> builder.peers(peers).fixedVoters());
+                    ZabNode node =
+                            cluster.start(1, builder -> builder.peers(peers).fixedVoters());
                     assertThat(node.status().peers()).hasSize(size - 1);
                 }
             }

@@ -48,7 +48,8 @@ final class Meters {
     /** A random id as a tag would create new time series whenever an observer is replaced. */
     private static String nodeTag(ZabNode node) {
         PeerId id = node.status().id();
-        boolean random = id.value() >= RANDOM_ID_MIN && node.admin().members().observers().contains(id);
+        boolean random = id.value() >= RANDOM_ID_MIN
+                && node.admin().members().observers().contains(id);
         return random ? "observer" : id.toString();
     }
 

@@ -90,8 +90,8 @@ final class NodeOptions {
             public Object onSuccess(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
                 if (result instanceof Duration || result instanceof DataSize) {
-                    String text = String.valueOf(source.bind(name, Bindable.of(Object.class))
-                            .orElse(""));
+                    String text = String.valueOf(
+                            source.bind(name, Bindable.of(Object.class)).orElse(""));
                     values.lacksUnit(name.toString(), StringUtils.trimAllWhitespace(text), result instanceof DataSize);
                 }
                 return result;

@@ -90,7 +90,9 @@ class DifferentRowsTest {
             cluster.awaitReady(2);
             compare();
 
-            assertThat(cluster.ids()).filteredOn(id -> cluster.get(id).isSuspended()).containsExactly(3);
+            assertThat(cluster.ids())
+                    .filteredOn(id -> cluster.get(id).isSuspended())
+                    .containsExactly(3);
             cluster.node(1).admin().repair(PeerId.of(3), PeerId.of(1), WAIT).join();
             cluster.awaitReady(3);
         }

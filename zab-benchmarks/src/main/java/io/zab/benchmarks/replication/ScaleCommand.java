@@ -7,7 +7,6 @@ import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
-import io.zab.benchmarks.voter.VoterJvm;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

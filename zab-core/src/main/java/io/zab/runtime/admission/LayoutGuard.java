@@ -252,7 +252,8 @@ public final class LayoutGuard {
         log.warnRateLimited(
                 "misread command",
                 "peers " + misreaders.keySet() + " may misread the commands of " + mine.label()
-                        + " that this node is proposing. Unless the release only renamed components, stop them. " + changes);
+                        + " that this node is proposing. Unless the release only renamed components, stop them. "
+                        + changes);
         return null;
     }
 

@@ -52,7 +52,9 @@ class MountActivationTest {
     void connectedObserverHoldsUpWhatWouldStopIt() {
         activation.setMembers(List.of(PeerId.of(1)), List.of(PeerId.of(9)));
         announce(1, sum(3));
-        assertThat(activations(0)).as("a silent observer may be unable to skip the mount").isEmpty();
+        assertThat(activations(0))
+                .as("a silent observer may be unable to skip the mount")
+                .isEmpty();
         announce(9, sum(2));
         assertThat(activations(1)).containsExactly(sum(2));
         announce(9, sum(MountVersion.SKIPS));

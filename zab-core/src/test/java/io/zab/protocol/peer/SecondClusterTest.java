@@ -120,7 +120,8 @@ class SecondClusterTest {
                     one.peer.connectionRefused(peer);
                     running.remove(peer);
                 } else {
-                    one.peer.otherCluster(peer, event == 1 ? null : new ClusterClaim(event == 2, false, false, true, 5));
+                    one.peer.otherCluster(
+                            peer, event == 1 ? null : new ClusterClaim(event == 2, false, false, true, 5));
                     if (event != 3 && peer.value() != 4) {
                         running.add(peer);
                     }

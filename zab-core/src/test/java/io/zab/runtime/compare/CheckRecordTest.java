@@ -73,7 +73,8 @@ class CheckRecordTest {
         UnorderedHash hash = new UnorderedHash();
         hash.write(new byte[] {1, 0, 1});
 
-        byte[] counts = ByteBuffer.allocate(256 * Long.BYTES).putLong(1).putLong(2).array();
+        byte[] counts =
+                ByteBuffer.allocate(256 * Long.BYTES).putLong(1).putLong(2).array();
         assertThat(hash.value()).isEqualTo(StateHash.of(out -> out.write(counts), () -> {}));
     }
 

@@ -87,7 +87,8 @@ class SettingTest {
         ConfigStore config = cluster.get(1).config();
         Setting<Long> id = config.setting("id", Codec.longs(), 5L);
 
-        for (long value : List.of(0x4142434445464748L, Double.doubleToLongBits(12.2), 0x31L, -1L, 0x2020202020202020L)) {
+        for (long value :
+                List.of(0x4142434445464748L, Double.doubleToLongBits(12.2), 0x31L, -1L, 0x2020202020202020L)) {
             config.as(Codec.longs()).put("id", value).get();
             assertThat(id.get()).isEqualTo(value);
         }

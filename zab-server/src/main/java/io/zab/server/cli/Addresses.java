@@ -118,8 +118,7 @@ final class Addresses {
         }
         String authority = url.group(2);
         if (authority.contains("=")) {
-            throw invalid(
-                    option, entry, "looks like an entry of --peers; use the node's HTTP address, without an id");
+            throw invalid(option, entry, "looks like an entry of --peers; use the node's HTTP address, without an id");
         }
         // Nodes accept only bearer tokens, so a user name and password mean nothing.
         return authority.substring(authority.lastIndexOf('@') + 1);

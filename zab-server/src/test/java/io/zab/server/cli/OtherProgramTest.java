@@ -40,10 +40,7 @@ class OtherProgramTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             200 | <html>Welcome</html>
             200 | {"status":"UP"}
             404 | Not found

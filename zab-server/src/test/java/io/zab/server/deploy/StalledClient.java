@@ -31,7 +31,12 @@ final class StalledClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
         out.writeInt(GREETING);
         send(new Frame.Hello(
-                Frame.PROTOCOL, token, Application.UNNAMED, "", Duration.ofHours(1).toNanos(), false));
+                Frame.PROTOCOL,
+                token,
+                Application.UNNAMED,
+                "",
+                Duration.ofHours(1).toNanos(),
+                false));
         in.readInt();
     }
 

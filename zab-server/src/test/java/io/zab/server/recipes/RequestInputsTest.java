@@ -24,7 +24,8 @@ class RequestInputsTest {
     @BeforeAll
     void start() throws Exception {
         cluster = new ServedCluster(1);
-        RawClient.await("the recipes", () -> cluster.nodes().get(1).zab().mount().activeVersion() > 0);
+        RawClient.await(
+                "the recipes", () -> cluster.nodes().get(1).zab().mount().activeVersion() > 0);
     }
 
     @AfterAll

@@ -317,10 +317,7 @@ class ZooConfigTest {
     void settingThatDoesNothingInZookeeperGetsAWarningOfItsOwn(String line) throws IOException {
         ZooConfig config = read(PORT, line);
 
-        assertThat(config.warnings)
-                .singleElement()
-                .asString()
-                .startsWith(line.replaceFirst("=.*", " has no effect"));
+        assertThat(config.warnings).singleElement().asString().startsWith(line.replaceFirst("=.*", " has no effect"));
         assertThat(config.security.skipAcls).isFalse();
         assertThat(config.security.requiredSchemes).isEmpty();
     }

@@ -138,7 +138,9 @@ class DifferentSnapshotsTest {
     }
 
     private List<Integer> suspended() {
-        return cluster.ids().stream().filter(id -> cluster.get(id).isSuspended()).toList();
+        return cluster.ids().stream()
+                .filter(id -> cluster.get(id).isSuspended())
+                .toList();
     }
 
     private void restartFromSnapshot(int node) {
@@ -180,7 +182,8 @@ class DifferentSnapshotsTest {
         assertThat(suspended()).containsExactly(2);
 
         cluster.node(1).admin().repair(PeerId.of(2), PeerId.of(1), WAIT).join();
-        assertThat(cluster.get(2).read(deposits -> deposits.amounts.get(0)).join()).isEqualTo(10_000);
+        assertThat(cluster.get(2).read(deposits -> deposits.amounts.get(0)).join())
+                .isEqualTo(10_000);
     }
 
     @Test

@@ -87,7 +87,8 @@ class SlowNodeClusterTest {
                         .stateMachine(new Discarding())
                         .start());
             }
-            nodes.forEach(node -> node.propose(new byte[0], Duration.ofMinutes(1)).join());
+            nodes.forEach(
+                    node -> node.propose(new byte[0], Duration.ofMinutes(1)).join());
             ZabNode leader = nodes.stream()
                     .filter(node -> node.status().role() == Role.LEADING)
                     .findFirst()

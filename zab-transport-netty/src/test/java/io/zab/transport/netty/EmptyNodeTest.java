@@ -174,8 +174,10 @@ class EmptyNodeTest {
             throws Exception {
         TestAuthority authority = new TestAuthority("ca");
         BiFunction<String, Integer, NettyTransport> network = (cluster, id) -> {
-            TestKey key =
-                    authority.request("CN=node").uris("zab://" + cluster + "/" + id).issue();
+            TestKey key = authority
+                    .request("CN=node")
+                    .uris("zab://" + cluster + "/" + id)
+                    .issue();
             SSLContext context = key.context(authority);
             return (certificates ? TlsPeers.builder(Tls.context(() -> context)) : DynamicPeers.plaintext()).build();
         };

@@ -161,7 +161,8 @@ class RecipeMountTest {
         }
 
         @Override
-        public CompletableFuture<AppliedCommand<Object>> proposeWithZxid(byte[] command, int since, Duration deadline, Lane lane) {
+        public CompletableFuture<AppliedCommand<Object>> proposeWithZxid(
+                byte[] command, int since, Duration deadline, Lane lane) {
             throw new UnsupportedOperationException();
         }
 

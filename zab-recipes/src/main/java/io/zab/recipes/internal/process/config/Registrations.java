@@ -99,7 +99,8 @@ final class Registrations implements StateListener {
 
     @Override
     public void afterRecord() {
-        ConfigView.Revision changed = keys.isEmpty() ? null : process.views().keys().lastRevision();
+        ConfigView.Revision changed =
+                keys.isEmpty() ? null : process.views().keys().lastRevision();
         if (changed != null) {
             for (ConfigView.KeyChange change : changed.changes()) {
                 if (!change.after().present()) {
