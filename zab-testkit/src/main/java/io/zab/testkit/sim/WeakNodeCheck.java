@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.testkit.model.Quorums;
 import io.zab.testkit.model.Violation;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -42,7 +43,7 @@ final class WeakNodeCheck {
     void check(SimProcess leader, Load load, long writeNanos, long until) {
         SplittableRandom random = Randoms.of(options.seed, "weak node");
         List<Integer> dispensable = state.servedBy(leader).stream()
-                .filter(id -> id != leader.id() && isDispensable(simulation.process(id)))
+                .filter(id -> id != leader.id() && isDispensable(Objects.requireNonNull(simulation.process(id))))
                 .toList();
         if (random.nextInt(ONE_SEED_IN) > 0 || dispensable.isEmpty()) {
             return;
