@@ -203,7 +203,7 @@ final class Registrations implements StateListener {
                     write();
                 } else if (endedBecause != null) {
                     registered.fail(endedBecause);
-                    failUpdates(updates, new OutcomeUnknownException(endedBecause.getMessage()));
+                    failUpdates(updates, new OutcomeUnknownException(String.valueOf(endedBecause.getMessage())));
                 } else {
                     Throwable cause =
                             result instanceof Refusal refusal ? refusal.toException() : Objects.requireNonNull(failure);
