@@ -166,7 +166,7 @@ final class ZookeeperServeCommand extends ServingCommand {
             String cluster = started.node().status().cluster();
             events.servingClients(cluster, started.server());
             if (address != null) {
-                events.listening(cluster, serveHttp(runtime, started, address), api.isHttps());
+                events.listening(cluster, serveHttp(runtime, started), api.isHttps());
             }
             config.monitorPorts().open(built, runtime, api.allowsAnonymous());
             if (tree != null) {
@@ -176,7 +176,7 @@ final class ZookeeperServeCommand extends ServingCommand {
         }
     }
 
-    private InetSocketAddress serveHttp(NodeRuntime runtime, ZookeeperNode started, InetSocketAddress address) {
+    private InetSocketAddress serveHttp(NodeRuntime runtime, ZookeeperNode started) {
         return runtime.serve(
                 new NodePage(started.node(), started.server()),
                 true,

@@ -174,10 +174,6 @@ public final class ZookeeperNode implements AutoCloseable {
         return started;
     }
 
-    private static ZkServer build(ZkServerBuilder server, @Nullable Path tree) {
-        return (tree == null ? server : server.importTree(tree)).build();
-    }
-
     private static ZabNode startNode(ZooConfig config, ZabNodeBuilder builder, NodeRuntime runtime) {
         Ensemble ensemble = config.ensemble;
         try {
