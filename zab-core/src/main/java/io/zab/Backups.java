@@ -211,7 +211,7 @@ public final class Backups {
      * machines, and leaves the source unchanged. An {@link OnDiskState} stays open in a temporary folder, and the caller must close it.
      *
      * <p>It replays a directory's whole log, including writes that were never acknowledged. Unlike a salvage, it refuses a directory
-     * that was rolled back, and only logs a warning if the node is out of service because its state differed from the others'.
+     * that was rolled back. Both refuse that of a node that is out of service because its state differed from the others'.
      *
      * @param mount a new instance; no node can be started with it afterwards
      * @return the zxid up to which the state machine holds the state

@@ -80,10 +80,7 @@ public final class MountLoader {
         if (history.isIncomplete()) {
             throw new DataDirectoryException("The directory is that of an observer that skips data. Use a voter's");
         }
-        String objection = OfflineReplay.outOfService(source);
-        if (objection != null) {
-            OfflineReplay.LOG.warn(objection);
-        }
+        OfflineReplay.requireInService(source);
         Checkpoint checkpoint = history.checkpoint();
         if (onDisk == null && checkpoint != null && checkpoint.mount() == mount.id()) {
             throw new DataDirectoryException(

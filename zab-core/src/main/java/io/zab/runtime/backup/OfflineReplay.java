@@ -76,12 +76,13 @@ final class OfflineReplay implements AutoCloseable {
         }
     }
 
-    /** Returns the objection to the directory of a node that is out of service, or else null. */
-    static @Nullable String outOfService(Path directory) {
-        return Files.exists(directory.resolve(RepairFiles.MARKER))
-                ? "The state in " + directory + " differed from that of the other nodes. Use another node's directory,"
-                        + " or delete the file " + RepairFiles.MARKER + " in this one to accept its state"
-                : null;
+    /** @throws DataDirectoryException if the directory is that of a node that is out of service */
+    static void requireInService(Path directory) {
+        if (Files.exists(directory.resolve(RepairFiles.MARKER))) {
+            throw new DataDirectoryException("The state in " + directory + " differed from that of the other nodes."
+                    + " Use another node's directory, or delete the file " + RepairFiles.MARKER
+                    + " in this one to accept its state");
+        }
     }
 
     /** Passes on the transactions that take effect up to {@code end}, with their mount ids, and the end of each batch. */

@@ -168,10 +168,7 @@ public final class Salvage {
         try {
             return OfflineReplay.read(directory, "a salvage", history -> {
                 requireOutside(directory, file);
-                String objection = OfflineReplay.outOfService(directory);
-                if (objection != null) {
-                    throw new DataDirectoryException(objection);
-                }
+                OfflineReplay.requireInService(directory);
                 String rollback = history.rollback();
                 if (rollback != null) {
                     LOG.warn("{}: {}. Prefer another node's directory if one has survived", directory, rollback);

@@ -4,10 +4,6 @@ import static io.zab.runtime.ondisk.TallyCluster.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.DataDirectoryException;
@@ -28,7 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Backups, salvages and loads of a typed state machine on disk, whose database is ahead of its checkpoint. */
 @Timeout(120)
@@ -140,22 +135,16 @@ class OnDiskBackupTest {
     }
 
     @Test
-    void loadWarnsAboutANodeThatIsOutOfService() throws IOException {
+    void loadRefusesANodeThatIsOutOfServiceUntilItsStateIsAccepted() throws IOException {
         cluster.stop(1);
-        Files.createFile(directory.resolve(RepairFiles.MARKER));
-        Logger logger = (Logger) LoggerFactory.getLogger(Backups.class);
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        lines.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(lines);
-        try {
-            assertThat(load(directory)).isEqualTo(111);
-        } finally {
-            logger.detachAppender(lines);
-            logger.setLevel(null);
-        }
+        Path marker = Files.createFile(directory.resolve(RepairFiles.MARKER));
 
-        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains(directory + " differed"));
+        assertThatThrownBy(() -> load(directory))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll(directory + " differed", "delete the file diverged");
+
+        Files.delete(marker);
+        assertThat(load(directory)).isEqualTo(111);
     }
 
     @Test
