@@ -35,7 +35,8 @@ final class ZookeeperMount implements OptionalMount {
     private static final Duration SESSION_TIMEOUT_MIN = Duration.ofSeconds(4);
     private static final Duration SESSION_TIMEOUT_MAX = Duration.ofSeconds(40);
     private static final Duration STANDALONE_IMPORT_TIMEOUT = Duration.ofMinutes(5);
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}");
+    /** Spring's form anywhere, or that of Kubernetes or a shell as the whole value, since passwords may have a "$". */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}|^\\$(\\(\\w+\\)|[A-Z_]+)$");
 
     private final ZkServer server;
     /** How long the start waits for the import, or null without one. */
@@ -192,12 +193,12 @@ final class ZookeeperMount implements OptionalMount {
     private static Map<String, String> requireResolved(Map<String, String> passwords) {
         passwords.forEach((user, password) -> {
             if (PLACEHOLDER.matcher(password).find()) {
-                throw new IllegalArgumentException(
-                        "The password of \"" + user + "\" contains a placeholder. Define its value");
+                throw new IllegalArgumentException("The password of \"" + user
+                        + "\" contains a placeholder. Define its value, or choose another password");
             }
-            if (!TypedText.value(password).equals(password) || password.matches("\\$\\(?[A-Z_]+\\)?")) {
+            if (!TypedText.value(password).equals(password)) {
                 LOG.warn(
-                        "{}sasl-users.{} seems to have quotes, spaces, a comment or a variable. They are part of the password",
+                        "{}sasl-users.{} seems to have quotes, spaces or a comment. They are part of the password",
                         PREFIX,
                         user);
             }

@@ -143,6 +143,8 @@ class ZookeeperTest {
             kerberos.principal=zk/a@B        | zab.zookeeper.kerberos is invalid
             super-digest=super:hunter2       | zab.zookeeper.super-digest is invalid
             sasl-users.bob=${hunter2}        | The password of "bob" contains a placeholder
+            sasl-users.bob=$(hunter2)        | The password of "bob" contains a placeholder
+            sasl-users.bob=$BOB_PASSWORD     | The password of "bob" contains a placeholder
             tls.client-auth=need             | zab.zookeeper.tls.bundle is missing
             tls.bundle=absent                | zab.zookeeper.tls.bundle is "absent"
             import-file=absent.bin           | zab.zookeeper.import-file is invalid: Cannot read
@@ -154,6 +156,17 @@ class ZookeeperTest {
                 .contains(expected)
                 .doesNotContain(SECRET);
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void passwordsMayContainDollarSigns() {
+        standalone(directory)
+                .withPropertyValues(ENABLED)
+                .withPropertyValues(
+                        "zab.zookeeper.sasl-users.alice=$ECRET42",
+                        "zab.zookeeper.sasl-users.bob=$unshine",
+                        "zab.zookeeper.sasl-users.eve=x7$(Q)$AB")
+                .run(context -> assertThat(context).hasNotFailed().hasSingleBean(ZkServer.class));
     }
 
     @Test
