@@ -63,7 +63,42 @@ class SettingTest {
         }
     }
 
+    @Test
+    @ZabCluster(nodes = 1)
+    void checkedBinaryCodecRejectsOtherNotationsOfANumber(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Setting<Long> limit = zab.config().setting("limit", Codec.checked(Codec.longs()), 5L);
+
+        for (String text : List.of("10000000", "\t1000000", "0x10FFFF", "100 000\n", "10'000.5")) {
+            put(zab, text);
+            assertThat(limit.get()).as(text).isEqualTo(5);
+        }
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void checkedTextCodecReadsNumbersAndWords(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Setting<String> limit = zab.config().setting("limit", Codec.checked(TextCodecs.strings()), "");
+
+        for (String text : List.of("1000", "30000 ms", "disabled")) {
+            put(zab, text);
+            assertThat(limit.get()).isEqualTo(text);
+        }
+    }
+
     record Count(int value) {}
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void privateAddressInAnIntIsNotTakenForText(TestCluster<Coordination> cluster) throws Exception {
+        TypedConfig<Count> config = cluster.get(1).config().as(Codec.records(Count.class));
+        Count address = new Count(10 << 24 | 10 << 16 | 10 << 8 | 50);
+
+        config.put("address", address).get();
+
+        assertThat(config.get("address").get().orElseThrow().value()).isEqualTo(address);
+    }
 
     @Test
     @ZabCluster(nodes = 1)

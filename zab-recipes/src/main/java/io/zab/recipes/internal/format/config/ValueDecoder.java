@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.format.config;
 
 import io.zab.Codec;
+import io.zab.CodecLayout;
 import io.zab.recipes.config.TextCodecs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,23 +11,31 @@ import java.util.regex.Pattern;
 /** Decodes a key's value, and fails where one of zab's binary codecs would misread text, or the reverse. */
 public final class ValueDecoder {
     /** Binary data is often printable, so these match only what an operator types: 1 in 10^7 random longs at most. */
-    private static final Pattern NUMBER = Pattern.compile("\\s*+[+-]?[\\d.][\\d.,_]*+([eE][+-]?\\d++)?\\s*+");
+    private static final Pattern NUMBER = Pattern.compile(" *+[+-]?[\\d.][\\d.,_]*+([eE][+-]?\\d++)?\\s*+");
 
     private static final Pattern AMOUNT_OR_WORD =
-            Pattern.compile("\\s*+([+-]?[\\d.,_]++ ?[a-zA-Z%]{1,3}|[A-Z]?[a-z]++)\\s*+");
+            Pattern.compile("\\s*+([+-]?[\\d.][\\d.,_' ]*+[a-zA-Z%]{0,3}|0[xX]\\p{XDigit}++|[A-Z]?[a-z]++)\\s*+");
+
+    private static final Codec<Long> CHECKED_LONGS = Codec.checked(Codec.longs());
 
     private ValueDecoder() {}
 
     public static <T> T decode(Codec<T> codec, byte[] bytes) throws IOException {
         T value = codec.decode(bytes);
         Class<?> type = codec.getClass();
-        if (type.getPackageName().equals(Codec.class.getPackageName()) && isTypedText(bytes)) {
+        if (type.getPackageName().equals(Codec.class.getPackageName()) && isTypedText(bytes) && isBinary(codec)) {
             throw new IOException("the value is text, but the codec is binary. Use TextCodecs for such a value");
         }
         if (hasLengthPrefix(bytes) && type.getEnclosingClass() == TextCodecs.class) {
             throw new IOException("the value is binary, as from Codec.strings(), but the codec is one of TextCodecs");
         }
         return value;
+    }
+
+    /** A checked codec may wrap one for text. The other binary codecs need a length, so they cannot decode text. */
+    private static boolean isBinary(Codec<?> codec) {
+        return Codec.checked(codec).equals(CHECKED_LONGS)
+                || CodecLayout.of(codec).isPresent();
     }
 
     private static boolean isTypedText(byte[] bytes) {
