@@ -92,7 +92,7 @@ class TypedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF"})
+    @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF", "\uFFFD\uFFFD\uFFFD", "\u043F\u00BB\u0457"})
     void keyBehindAByteOrderMarkIsRead(String mark) throws Exception {
         try (Zab zab = start(directory, mark + "zab.namespace", "billing")) {
             zab.counter("invoices").addAndGet(1).get();
@@ -106,7 +106,7 @@ class TypedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF"})
+    @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF", "\uFFFD\uFFFD\uFFFD", "\u043F\u00BB\u0457"})
     void indentedKeyBehindAByteOrderMarkIsRefused(String mark) {
         // Properties ends the key at the indentation, and takes the rest of the line for the value.
         assertThatThrownBy(() -> start(directory, mark, "zab.namespace=billing").close())

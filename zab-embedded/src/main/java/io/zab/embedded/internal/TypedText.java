@@ -53,7 +53,12 @@ public final class TypedText {
         return text.replaceAll("^(\u00EF\u00BB\u00BF)?" + BLANK + "*|" + BLANK + "+$", "");
     }
 
-    static String unquote(String text) {
+    /** Returns a key without a byte order mark that a {@code FileReader} has read as ASCII or in a code page. */
+    static String key(String typed) {
+        return unquote(typed.replaceFirst("^(\uFFFD{3}|\\P{ASCII}\u00BB\\P{ASCII})", ""));
+    }
+
+    private static String unquote(String text) {
         return trim(trim(text).replaceFirst("^" + QUOTE + "(.*)" + QUOTE + "$", "$1"));
     }
 
