@@ -71,7 +71,7 @@ class EarlierBackupsTest {
                     LockSupport.parkNanos(5_000_000);
                 }
                 assertThat(empty.node().status().notReadyReason())
-                        .contains("To start afresh", "zab.cluster")
+                        .contains("To start afresh", "another zab.cluster and a new data directory")
                         .doesNotContain("join-only");
             }
         }

@@ -44,8 +44,8 @@ public record EarlierBackups(String reason) {
                     if (new BackupFolder(ofNode, false).newest().isPresent()) {
                         return new EarlierBackups(ofCluster + " holds backups of an earlier cluster with its name, so"
                                 + " it creates no new one. Mount its data directory, start the other voters or restore"
-                                + " a backup. To start afresh without that data, move that folder away on every voter,"
-                                + " or change cluster(...), and restart");
+                                + " a backup. To start afresh without that data, move that folder away on every voter"
+                                + " and restart, or give them another cluster(...) and a new data directory");
                     }
                 }
             }
