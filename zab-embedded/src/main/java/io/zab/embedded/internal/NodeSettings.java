@@ -35,6 +35,7 @@ public final class NodeSettings {
     private final boolean standalone;
     private final @Nullable Path dataDir;
     private @Nullable BackupPlan backups;
+    private @Nullable EarlierBackups earlierBackups;
 
     /**
      * Applies the values on top of the defaults in {@code builder}.
@@ -240,7 +241,11 @@ public final class NodeSettings {
     }
 
     private boolean hasData() {
-        return dataDir != null && Files.exists(dataDir.resolve("identity"));
+        return dataDir != null && hasData(dataDir);
+    }
+
+    private static boolean hasData(Path data) {
+        return Files.exists(data.resolve("identity"));
     }
 
     private void require(Key key, String advice) {
@@ -316,8 +321,16 @@ public final class NodeSettings {
         }
         // This also applies to a directory with files, which an earlier empty start or a quarantine may have left.
         builder.joinOnly().settingNames(message -> values.replaceOptions(earlier.explainIn(message)));
-        if (standalone && dataDir != null && !hasData()) {
-            values.report(Key.DATA_DIR + " is " + dataDir + ": " + values.replaceOptions(earlier.describe()));
+        earlierBackups = earlier;
+        if (standalone && dataDir != null) {
+            checkStandaloneData(dataDir);
+        }
+    }
+
+    /** Reports a problem to the values if {@code data} is empty beside backups, because no peer could fill it. */
+    public void checkStandaloneData(Path data) {
+        if (earlierBackups != null && !hasData(data)) {
+            values.report("The data directory is " + data + ": " + values.replaceOptions(earlierBackups.describe()));
         }
     }
 

@@ -150,6 +150,9 @@ final class ZookeeperServeCommand extends ServingCommand {
         NodeSettings settings =
                 new NodeSettings(values, ZookeeperNode.builder(config, built), new TransportSettings(network));
         settings.checkBackupsOutside(config.nodeDir());
+        if (config.isStandalone()) {
+            settings.checkStandaloneData(config.nodeDir());
+        }
         values.requireValid();
         InetSocketAddress address = values.text(Key.HTTP_ADDRESS)
                 .map(text -> httpAddress(text, api))

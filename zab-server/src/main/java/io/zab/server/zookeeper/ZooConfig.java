@@ -223,6 +223,10 @@ public final class ZooConfig {
         return transport;
     }
 
+    public boolean isStandalone() {
+        return ensemble.standalone();
+    }
+
     /** Returns whether the node has peers, and no key of zoo.cfg decides about TLS. Call {@link #withQuorumTls} first. */
     public boolean isPlaintextByDefault() {
         return !ensemble.standalone() && !links.isChosen();

@@ -235,6 +235,18 @@ class ZookeeperServeTest {
         assertThat(restore("copy", 2)).contains("saved");
     }
 
+    @Test
+    void emptyStandaloneServerIsRefusedBesideItsBackups() throws Exception {
+        String serve = serve(1);
+        Path backups = directory.resolve("backups");
+        Path folder = backups.resolve("zookeeper-7eeb6423-690c-4b44-a0a5-562767513281");
+        Files.createFile(
+                Files.createDirectories(folder.resolve("node-1")).resolve("00000001-20300101T000000Z-1.backup"));
+
+        assertThat(shell.run(2, serve + " --backup-dir " + backups).err()).contains(folder.toString(), "start afresh");
+        assertThat(directory.resolve("s1/zab")).doesNotExist();
+    }
+
     private List<String> restore(String backup, int server) throws Exception {
         Object zxid = JsonReader.parseObject(
                         shell.run(0, "check-backup --json --from " + backup).out())
