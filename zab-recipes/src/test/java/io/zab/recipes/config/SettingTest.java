@@ -105,15 +105,23 @@ class SettingTest {
     void typedReadFailsIfTextAndBinaryCodecsAreMixed(TestCluster<Coordination> cluster) throws Exception {
         ConfigStore config = cluster.get(1).inNamespace("shop").config();
         config.as(TextCodecs.longs()).put("long", 10_000_000L).get();
-        config.as(TextCodecs.longs()).put("int", 1000L).get();
         config.as(Codec.strings()).put("name", "shop").get();
 
         assertThatThrownBy(() -> config.as(Codec.longs()).get("long").get()).hasMessageContaining("TextCodecs");
-        assertThatThrownBy(
-                        () -> config.as(Codec.records(Count.class)).get("int").get())
-                .hasMessageContaining("TextCodecs");
         assertThatThrownBy(() -> config.as(TextCodecs.strings()).get("name").get())
                 .hasMessageContaining("Codec.strings()");
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void onlyASettingRejectsFourBytesThatSpellANumber(TestCluster<Coordination> cluster) throws Exception {
+        ConfigStore config = cluster.get(1).config();
+        Codec<Count> codec = Codec.records(Count.class);
+        Count spells1000 = new Count(0x31303030);
+        config.as(codec).put("count", spells1000).get();
+
+        assertThat(config.get("count").get().orElseThrow().value(codec)).isEqualTo(spells1000);
+        assertThat(config.setting("count", codec, new Count(5)).get()).isEqualTo(new Count(5));
     }
 
     @Test

@@ -20,10 +20,23 @@ public final class ValueDecoder {
 
     private ValueDecoder() {}
 
+    /** One random int in 100,000 spells a number, and a program may store many. So this trusts values below a long. */
     public static <T> T decode(Codec<T> codec, byte[] bytes) throws IOException {
+        return decode(codec, bytes, Long.BYTES);
+    }
+
+    /** Operators type settings, so this also suspects values of an int's size. */
+    public static <T> T decodeSetting(Codec<T> codec, byte[] bytes) throws IOException {
+        return decode(codec, bytes, Integer.BYTES);
+    }
+
+    private static <T> T decode(Codec<T> codec, byte[] bytes, int textBytesMin) throws IOException {
         T value = codec.decode(bytes);
         Class<?> type = codec.getClass();
-        if (type.getPackageName().equals(Codec.class.getPackageName()) && isTypedText(bytes) && isBinary(codec)) {
+        if (bytes.length >= textBytesMin
+                && type.getPackageName().equals(Codec.class.getPackageName())
+                && isTypedText(bytes)
+                && isBinary(codec)) {
             throw new IOException("the value is text, but the codec is binary. Use TextCodecs for such a value");
         }
         if (hasLengthPrefix(bytes) && type.getEnclosingClass() == TextCodecs.class) {
@@ -45,8 +58,7 @@ public final class ValueDecoder {
             }
         }
         String text = new String(bytes, StandardCharsets.US_ASCII);
-        // Fewer bytes than those of an int match by chance too often.
-        return (bytes.length >= Integer.BYTES && NUMBER.matcher(text).matches())
+        return NUMBER.matcher(text).matches()
                 || (bytes.length >= Long.BYTES && AMOUNT_OR_WORD.matcher(text).matches());
     }
 
