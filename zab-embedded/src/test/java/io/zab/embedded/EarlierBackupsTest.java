@@ -3,6 +3,10 @@ package io.zab.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.zab.StartException;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
@@ -11,12 +15,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Timeout(120)
 @Tag("integration")
@@ -80,6 +88,36 @@ class EarlierBackupsTest {
         try (Zab fresh = voter(1, peers, "data")) {
             assertThat(fresh.counter("orders").addAndGet(1).get()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void waitingVoterWarnsWithTheReasonAndTheRemedy() throws Exception {
+        Path folder = backUp("shop");
+        BlockingQueue<ILoggingEvent> events = new LinkedBlockingQueue<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getFormattedMessage().contains(folder.toString())) {
+                    events.add(event);
+                }
+            }
+        };
+        appender.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
+        logger.setLevel(Level.WARN);
+        logger.addAppender(appender);
+        try (Zab empty = voter(1, peers(3), "data")) {
+            ILoggingEvent event = events.poll(20, TimeUnit.SECONDS);
+
+            assertThat(event).isNotNull();
+            assertThat(event.getLevel()).isEqualTo(Level.WARN);
+            assertThat(event.getFormattedMessage()).contains("holds backups", "To start afresh", "another zab.cluster");
+            assertThat(empty.node().admin().clusterId()).isNull();
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(null);
+        }
+        assertThat(events).isEmpty();
     }
 
     @Test

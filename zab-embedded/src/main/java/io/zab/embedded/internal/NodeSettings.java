@@ -3,6 +3,7 @@ package io.zab.embedded.internal;
 import io.zab.DataDirectoryException;
 import io.zab.StartException;
 import io.zab.Timeouts;
+import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.OwnId;
 import io.zab.embedded.Standalone;
@@ -18,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -136,6 +139,9 @@ public final class NodeSettings {
             throw e;
         }
         try {
+            if (earlierBackups != null && started.node().admin().clusterId() == null) {
+                warnIfStillWaiting(started.node(), values.replaceOptions(earlierBackups.describe()));
+            }
             if (!startupTimeout.isZero()) {
                 Startup.await(started.node(), startupTimeout);
             }
@@ -154,6 +160,15 @@ public final class NodeSettings {
             started.close();
             throw e;
         }
+    }
+
+    /** The delay lets a replaced node join its running cluster without a warning. */
+    private static void warnIfStillWaiting(ZabNode node, String reason) {
+        CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run).execute(() -> {
+            if (String.valueOf(node.status().notReadyReason()).contains(reason)) {
+                LoggerFactory.getLogger(Zab.class).warn("not ready: {}", reason);
+            }
+        });
     }
 
     /** Restates a failure in terms of properties. One that concerns no property is returned unchanged. */
