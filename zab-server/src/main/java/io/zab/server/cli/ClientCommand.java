@@ -42,6 +42,10 @@ abstract class ClientCommand extends Command {
     /** The HTTP status with which a node rejects a request that only another node can serve. */
     static final int MISDIRECTED = 421;
 
+    /** A program that does not speak HTTP looks like a node that has failed during the request. */
+    static final String CHECK_PORT =
+            "If that is a peer port, a client port or another program, give --server the address of a node's --http";
+
     private static final long RETRY_MILLIS = 100;
     private static final long ATTEMPT_MIN_MILLIS = 1_000;
     private static final String UNKNOWN =
@@ -146,6 +150,7 @@ abstract class ClientCommand extends Command {
                 return null;
             } catch (IOException e) {
                 failures.add(server + ": no answer (" + e + ")" + (write ? ". " + UNKNOWN : ""));
+                failures.add(CHECK_PORT);
                 requireRepeatable(!write);
                 return null;
             }

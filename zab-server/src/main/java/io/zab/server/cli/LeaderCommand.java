@@ -47,7 +47,9 @@ abstract class LeaderCommand extends ClientCommand {
         } catch (IOException e) {
             // Exit code 1 would tell a script that nothing has changed.
             throw new CommandFailed(
-                    ExitStatus.NO_QUORUM, server + ": no answer (" + e + "), so the outcome is unknown. " + advice);
+                    ExitStatus.NO_QUORUM,
+                    server + ": no answer (" + e + "), so the outcome is unknown. " + advice + System.lineSeparator()
+                            + CHECK_PORT);
         }
     }
 

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.zab.server.program.ExitStatus;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands against the port of a program that is not zab. */
 @Tag("integration")
@@ -65,6 +70,31 @@ class OtherProgramTest {
             assertFails(port, "lock", "a", "--timeout", 60_000, "--server", port, "--", "never-run");
         } finally {
             other.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "SSH-2.0-other\r\n"})
+    void programThatDoesNotSpeakHttpGetsTheRemedy(String greeting) throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            Thread greeter = new Thread(() -> {
+                while (!other.isClosed()) {
+                    try (Socket socket = other.accept()) {
+                        if (socket.getInputStream().read() >= 0) {
+                            socket.getOutputStream().write(greeting.getBytes(UTF_8));
+                        }
+                    } catch (IOException e) {
+                        // The client or the test has closed its socket.
+                    }
+                }
+            });
+            greeter.start();
+
+            for (String command : List.of("status", "put a b")) {
+                Object[] line = (command + " --server " + other.getLocalPort()).split(" ");
+                assertThat(CommandRun.expect(ExitStatus.FAILED, line).err())
+                        .contains("no answer", "give --server the address of a node's --http");
+            }
         }
     }
 
