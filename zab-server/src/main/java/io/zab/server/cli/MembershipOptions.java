@@ -25,7 +25,8 @@ final class MembershipOptions {
     @CommandLine.Option(
             names = "--id",
             paramLabel = "N",
-            description = "This node's id. Required, and must be listed in --peers, except with --observer.")
+            description = "This node's id. A voter needs it with --peers, which must list it. With zab.peers, the"
+                    + " default is the entry that names this host.")
     private @Nullable Integer id;
 
     @CommandLine.Option(
