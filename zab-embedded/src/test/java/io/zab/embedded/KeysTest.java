@@ -69,6 +69,16 @@ class KeysTest {
                         "zab.peers is missing", "zab.data-dir is missing", "zab.tls.shared-key is missing");
     }
 
+    @Test
+    void nameThatResemblesNoKeyGetsNoSuggestion() {
+        Properties properties = new Properties();
+        properties.setProperty("zab.colour", "blue");
+
+        assertThatThrownBy(() -> Zab.start(properties))
+                .hasMessageContaining("zab.colour is not a setting")
+                .hasMessageNotContaining("Did you mean");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             zab.peers=                            | zab.peers is missing
@@ -81,6 +91,12 @@ class KeysTest {
             zab.shutdown-hook=never               | Use wait, interrupt or off
             zab.peer=1                            | zab.peer is not a setting
             ZAB_CLUSTR=a                          | ZAB_CLUSTR is not a setting
+            zab.bakup.dir=b                       | Did you mean zab.backup.dir?
+            zab.bakup.dir=b                       | zab.bakup.dir is not a setting. Correct
+            ZAB_CLSUTER=a                         | Did you mean ZAB_CLUSTER?
+            zab.timeouts.folower=1s               | Did you mean zab.timeouts.follower?
+            zab.timeouts.follower=3000            | earlier releases used, write 3000ms
+            zab.disk-reserve=200                  | earlier releases used, write 200B
             ZAB_HEARTBEAT=50ms                    | Did you mean ZAB_TIMEOUTS_HEARTBEAT?
             zab.leader-timeout=1s                 | Did you mean zab.timeouts.leader?
             ZAB_PORT=7400                         | ZAB_PORT is not a setting

@@ -5,8 +5,12 @@ import static io.zab.embedded.internal.Launcher.SPRING;
 import static io.zab.embedded.internal.Launcher.ZAB;
 import static io.zab.embedded.internal.Launcher.ZOOKEEPER;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -146,18 +150,46 @@ public enum Key {
         return null;
     }
 
-    /** Suggests the keys whose flag or ending matches an unknown name, in that name's style. Empty if there are none. */
+    /**
+     * Suggests the keys whose flag or ending matches an unknown name, or else the nearest key, in that name's style.
+     * The text is empty if no key is similar.
+     */
     static String suggestion(String name, Launcher launcher) {
         String rest = withoutSeparators(name).substring("zab".length());
-        List<String> similar = Stream.of(values())
+        List<Key> accepted = Stream.of(values())
                 .filter(key -> !rest.isEmpty() && key.launchers.contains(launcher))
+                .toList();
+        List<Key> matching = accepted.stream()
                 .filter(key -> key.letters.endsWith(rest)
                         || withoutSeparators(key.flag).equals(rest))
+                .toList();
+        List<String> similar = (matching.isEmpty() ? nearest(accepted, rest).stream() : matching.stream())
                 .map(key -> name.startsWith("ZAB_")
                         ? key.property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
                         : key.property)
                 .toList();
         return similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+    }
+
+    /** Allows about one typing error in three letters, and at most three. */
+    private static Optional<Key> nearest(List<Key> keys, String rest) {
+        ToIntFunction<Key> errors = key -> editDistance(key.letters, "zab" + rest);
+        return keys.stream()
+                .min(Comparator.comparingInt(errors))
+                .filter(key -> errors.applyAsInt(key) <= Math.min(3, (rest.length() + 1) / 3));
+    }
+
+    private static int editDistance(String one, String other) {
+        int[] row = IntStream.rangeClosed(0, other.length()).toArray();
+        for (int i = 0; i < one.length(); i++) {
+            int[] above = row.clone();
+            row[0] = i + 1;
+            for (int j = 0; j < other.length(); j++) {
+                int replaced = above[j] + (one.charAt(i) == other.charAt(j) ? 0 : 1);
+                row[j + 1] = Math.min(replaced, Math.min(row[j], above[j + 1]) + 1);
+            }
+        }
+        return row[other.length()];
     }
 
     private static String withoutSeparators(String name) {
