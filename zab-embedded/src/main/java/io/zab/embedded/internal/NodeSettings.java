@@ -139,9 +139,7 @@ public final class NodeSettings {
             throw e;
         }
         try {
-            if (earlierBackups != null && started.node().admin().clusterId() == null) {
-                warnIfStillWaiting(started.node(), values.replaceOptions(earlierBackups.describe()));
-            }
+            warnIfWaitingBesideBackups(started.node());
             if (!startupTimeout.isZero()) {
                 Startup.await(started.node(), startupTimeout);
             }
@@ -162,8 +160,12 @@ public final class NodeSettings {
         }
     }
 
-    /** The delay lets a replaced node join its running cluster without a warning. */
-    private static void warnIfStillWaiting(ZabNode node, String reason) {
+    /** Call this once after the start. It checks after 5 s, so that a replaced node can join without a warning. */
+    public void warnIfWaitingBesideBackups(ZabNode node) {
+        if (earlierBackups == null || node.admin().clusterId() != null) {
+            return;
+        }
+        String reason = values.replaceOptions(earlierBackups.describe());
         CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run).execute(() -> {
             if (String.valueOf(node.status().notReadyReason()).contains(reason)) {
                 LoggerFactory.getLogger(Zab.class).warn("not ready: {}", reason);

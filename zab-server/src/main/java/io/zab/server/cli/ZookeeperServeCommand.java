@@ -166,6 +166,7 @@ final class ZookeeperServeCommand extends ServingCommand {
             ZookeeperNode started =
                     ZookeeperNode.start(config, tree, settings.builder().listener(events), built, runtime);
             runtime.scheduleBackups(settings.backups());
+            settings.warnIfWaitingBesideBackups(started.node());
             String cluster = started.node().status().cluster();
             events.servingClients(cluster, started.server());
             if (address != null) {
