@@ -54,7 +54,7 @@ final class ZabVoter implements Voter {
         } else if (Boolean.getBoolean(VoterJvm.DYNAMIC_PROPERTY)) {
             builder.id(index + 1).dynamicMembership();
         } else {
-            builder.id(index + 1);
+            builder.id(index + 1).fixedVoters();
         }
         if (orders != null) {
             builder.mount(orders);

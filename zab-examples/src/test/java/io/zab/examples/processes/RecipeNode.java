@@ -70,6 +70,7 @@ final class RecipeNode {
                 .cluster(CLUSTER)
                 .id(number("id"))
                 .peers(settings.get("peers"))
+                .fixedVoters() // Otherwise the nodes learn each other's own addresses, and bypass the relays.
                 .dataDir(Path.of(settings.get("data")))
                 .transport(NettyTransport.plaintext())
                 .timeouts(new Timeouts(

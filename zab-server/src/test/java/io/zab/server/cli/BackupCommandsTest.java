@@ -165,7 +165,8 @@ class BackupCommandsTest {
     @Test
     void backupKeepsNothingOfABadDownload() throws Exception {
         try (HttpServer other = server()) {
-            other.serve((request, threads) -> CompletableFuture.completedFuture(Response.json(200, "not a backup")));
+            Response bad = Response.json(200, "not a backup").withHeader("ETag", "\"1:1\"");
+            other.serve((request, threads) -> CompletableFuture.completedFuture(bad));
 
             assertThat(expect(1, "backup", "--server", other.address().getPort(), "--out", out.resolve("backup"))
                             .err())

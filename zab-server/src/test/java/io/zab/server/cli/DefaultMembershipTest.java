@@ -94,9 +94,9 @@ class DefaultMembershipTest {
         IntStream.of(3, 2, 1).forEach(id -> restart(id, 3));
         awaitVoters(3);
 
-        // The restart leaves the leadership with a node that has the old list.
-        restart(1, 1);
-        awaitVoters(1);
+        restart(1, 2);
+        restart(2, 2);
+        awaitVoters(2);
     }
 
     @Test

@@ -63,7 +63,7 @@ class MembersCommandTest {
                 .doesNotContain("()");
         assertThat(shell.run(1, "members --remove 1 --server 8081").err()).contains("0 voters");
         assertThat(refusalAtDeadline("members --add 7 --remove 1 --server 8081 --settings-updated"))
-                .contains("peer 7 is not connected", "in --cluster");
+                .contains("peer 7 is not connected", "in --peers");
         assertThat(shell.run(0, "members --server 8081").out())
                 .contains(
                         "voters     1\n",

@@ -177,9 +177,10 @@ class MixedClusterTest {
 
         nodes.get(9).close();
         awaitSnapshot(1, 1);
-        start(9, count).readBarrier().join();
+        Count restarted = new Count();
+        start(9, restarted).readBarrier().join();
 
-        assertThat(count.applied).isZero();
+        assertThat(restarted.applied).isZero();
         assertRefused(9, new byte[3], "stateMachine(...)");
     }
 
