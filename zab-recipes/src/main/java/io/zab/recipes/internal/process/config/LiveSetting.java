@@ -147,7 +147,8 @@ final class LiveSetting<T> implements Setting<T> {
         if (entry.isEmpty()) {
             return defaultValue;
         }
-        return Objects.requireNonNull(ValueDecoder.decodeSetting(codec, entry.get().value()), "the codec returned null");
+        return Objects.requireNonNull(
+                ValueDecoder.decodeSetting(codec, entry.get().value()), "the codec returned null");
     }
 
     private void report(long revision, Exception error) {
