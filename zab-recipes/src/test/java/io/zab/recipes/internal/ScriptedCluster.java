@@ -266,7 +266,7 @@ public final class ScriptedCluster {
             return connected && node(peer).connected;
         }
 
-        /** Suspends its machine, with its own client, while the others run on. Its monotonic clock stands still. */
+        /** Suspends its machine, with its own client, while the others run on. Its monotonic clock is paused. */
         public void sleep(Duration time) {
             asleep = true;
             connected = false;
