@@ -478,6 +478,7 @@
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <!-- Internal packages; compatibility/ApiStubs.java has the same list. -->
               <excludes>
+                <exclude>io.zab.codec</exclude>
                 <exclude>io.zab.collect</exclude>
                 <exclude>io.zab.concurrent</exclude>
                 <exclude>io.zab.protocol</exclude>
@@ -761,7 +762,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Internal packages. zab-testkit lists its own. -->
-              <excludePackageNames>io.zab.embedded.internal:io.zab.embedded.internal.*:io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.protocol.*:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
+              <excludePackageNames>io.zab.embedded.internal:io.zab.embedded.internal.*:io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.codec:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.protocol.*:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

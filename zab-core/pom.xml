@@ -57,6 +57,8 @@
           <parameter>
             <!-- The intended breaks since the baseline. Each has an upgrade step in the changelog. -->
             <excludes combine.children="append">
+              <!-- Moved to internal packages. -->
+              <exclude>io.zab.CodecLayout</exclude>
               <!-- Removed. -->
               <exclude>io.zab.NodeStatus#counts()</exclude>
               <exclude>io.zab.NodeStatus#formed()</exclude>

@@ -3,7 +3,7 @@
  *
  * <p>Applications use {@link io.zab}. Transport implementations also use {@link io.zab.transport} and
  * {@link io.zab.message}. The protocol and storage packages are internal, and are exported only to the testkit's
- * single-threaded simulator. The futures and collections are internal too, and are shared with zab's other modules.
+ * single-threaded simulator. The codecs, futures and collections are internal too, and are shared with zab's other modules.
  */
 @SuppressWarnings("module") // the recipes and the testkit are built after this module
 module io.zab {
@@ -14,6 +14,9 @@ module io.zab {
     exports io.zab;
     exports io.zab.message;
     exports io.zab.transport;
+    exports io.zab.codec to
+            io.zab.recipes,
+            io.zab.testkit;
     exports io.zab.collect to
             io.zab.recipes,
             io.zab.zookeeper;

@@ -1,5 +1,6 @@
 package io.zab;
 
+import io.zab.codec.Codecs;
 import io.zab.concurrent.ZabFuture;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
             throw new IllegalArgumentException(
                     "Mount \"" + name + "\" has version " + version + ". Versions start at 1");
         }
-        if (version > 1 && LibraryCodec.isUnversioned(codec)) {
+        if (version > 1 && Codecs.isUnversioned(codec)) {
             throw new IllegalArgumentException("Mount \"" + name + "\" has version " + version
                     + ", but its codec does not say which commands need that version, so older nodes would misread them."
                     + " Pass the third function, since, to Codec.of, as in order -> order.hasCoupon() ? " + version
@@ -78,7 +79,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         this.id = id;
         this.name = name;
         this.version = version;
-        this.codec = EvolvingCodec.forCommands(Objects.requireNonNull(codec, "codec"));
+        this.codec = Codecs.forCommands(Objects.requireNonNull(codec, "codec"));
         this.machine = Objects.requireNonNull(machine, "machine");
         this.listener = Objects.requireNonNull(listener, "listener");
     }

@@ -14,7 +14,7 @@
  *   <dd>{@link io.zab.Mount}, {@link io.zab.TypedStateMachine}, {@link io.zab.Transaction}, {@link io.zab.Snapshot},
  *       {@link io.zab.CommandRejectedException}, {@link io.zab.QueryView}, {@link io.zab.SizedState}
  *   <dt>Encode commands
- *   <dd>{@link io.zab.Codec}, {@link io.zab.Tag}, {@link io.zab.Since}, {@link io.zab.CodecLayout}
+ *   <dd>{@link io.zab.Codec}, {@link io.zab.Tag}, {@link io.zab.Since}
  *   <dt>Start a node
  *   <dd>{@link io.zab.ZabNode}, {@link io.zab.ZabNodeBuilder}, {@link io.zab.Peers}, {@link io.zab.PeerId},
  *       {@link io.zab.PeerAddress}, {@link io.zab.Storage}, {@link io.zab.Timeouts}

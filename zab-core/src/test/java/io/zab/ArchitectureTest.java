@@ -40,6 +40,7 @@ class ArchitectureTest {
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(CLASSES);
 
     private static final String API = "io.zab";
+    private static final String CODEC = "io.zab.codec";
     private static final String COLLECT = "io.zab.collect";
     private static final String CONCURRENT = "io.zab.concurrent";
     private static final String MESSAGE = "io.zab.message";
@@ -237,7 +238,7 @@ class ArchitectureTest {
     /** The one exception is the in-memory network, which needs a clock for its delays. */
     @Test
     void onlyRuntimeReadsTheClock() {
-        for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
+        for (String packageName : List.of(API, CODEC, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
                     packageName,
                     makeNoCallThat(
@@ -301,6 +302,28 @@ class ArchitectureTest {
                                 isIn(dependency.getTargetClass(), STORAGE, DISK) && !isFromStorageToDisk(dependency)));
     }
 
+    @Test
+    void codecsDependOnlyOnTheApi() {
+        check(
+                CODEC,
+                dependOnlyOn(
+                        "itself and io.zab of zab's packages",
+                        type -> !packageOf(type).startsWith("io.zab") || isIn(type, CODEC, API)));
+        check(
+                CODEC,
+                haveNoDependency(
+                        "on a stateful API type", dependency -> isStatefulApiType(dependency.getTargetClass())));
+    }
+
+    @Test
+    void apiUsesTheCodecsThroughOneClass() {
+        check(
+                API,
+                dependOnlyOn(
+                        "Codecs of the codecs' package",
+                        type -> !isIn(type, CODEC) || type.getSimpleName().equals("Codecs")));
+    }
+
     // Futures.
 
     @Test
@@ -312,6 +335,7 @@ class ArchitectureTest {
                         dependency -> isIn(
                                 dependency.getTargetClass(),
                                 API,
+                                CODEC,
                                 MESSAGE,
                                 PROTOCOL,
                                 STORAGE,
@@ -360,6 +384,8 @@ class ArchitectureTest {
                         Set.of(),
                         TRANSPORT,
                         Set.of(),
+                        CODEC,
+                        Set.of("io.zab.recipes", "io.zab.testkit"),
                         COLLECT,
                         Set.of("io.zab.recipes", "io.zab.zookeeper"),
                         CONCURRENT,
@@ -378,7 +404,7 @@ class ArchitectureTest {
     @Test
     void everyPackageIsCoveredByTheseRules() {
         List<String> covered = new ArrayList<>(
-                List.of(API, COLLECT, CONCURRENT, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
+                List.of(API, CODEC, COLLECT, CONCURRENT, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
         PEER_LAYERS.forEach(covered::addAll);
         covered.addAll(RUNTIME_LAYERS);
 

@@ -1,7 +1,4 @@
-/**
- * Immutable collections for replicated state, and shortcuts for its codecs. Internal: the recipes and the ZooKeeper server
- * share it.
- */
+/** Immutable collections for replicated state. Internal: the recipes and the ZooKeeper server share it. */
 @NullMarked
 package io.zab.collect;
 

@@ -1,6 +1,6 @@
 package io.zab.storage;
 
-import io.zab.collect.AsciiOutput;
+import io.zab.codec.AsciiOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

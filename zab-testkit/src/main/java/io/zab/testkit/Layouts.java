@@ -1,7 +1,7 @@
 package io.zab.testkit;
 
 import io.zab.Codec;
-import io.zab.CodecLayout;
+import io.zab.codec.CodecLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.zab.runtime.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.zab.CodecLayout;
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.codec.CodecLayout;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Note;

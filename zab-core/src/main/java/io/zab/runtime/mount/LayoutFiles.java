@@ -2,7 +2,7 @@ package io.zab.runtime.mount;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.zab.CodecLayout;
+import io.zab.codec.CodecLayout;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import java.io.IOException;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
-import io.zab.CodecLayout;
 import io.zab.DataDirectoryException;
 import io.zab.ZabNode;
+import io.zab.codec.CodecLayout;
 import io.zab.protocol.control.Note;
 import io.zab.testkit.Layouts;
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.format.config;
 
 import io.zab.Codec;
-import io.zab.CodecLayout;
+import io.zab.codec.CodecLayout;
 import io.zab.recipes.config.TextCodecs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ public final class ValueDecoder {
         T value = codec.decode(bytes);
         Class<?> type = codec.getClass();
         if (bytes.length >= textBytesMin
-                && type.getPackageName().equals(Codec.class.getPackageName())
+                && type.getPackageName().equals(CodecLayout.class.getPackageName())
                 && isTypedText(bytes)
                 && isBinary(codec)) {
             throw new IOException("the value is text, but the codec is binary. Use TextCodecs for such a value");

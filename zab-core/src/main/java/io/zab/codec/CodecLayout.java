@@ -1,0 +1,92 @@
+package io.zab.codec;
+
+import io.zab.Codec;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tags, components and types that a {@linkplain Codec#records record codec} stores. Nodes exchange layouts, and the
+ * testkit's {@code Layouts} compares them between releases. A layout is immutable, and needs none of the classes that
+ * it describes.
+ */
+public final class CodecLayout {
+    private final LayoutNode root;
+    private final Codec<Object> reader;
+
+    private CodecLayout(LayoutNode root) {
+        this.root = root;
+        this.reader = LayoutReader.of(root);
+    }
+
+    /** Returns the layout of a codec from {@link Codec#records}, also if it is {@linkplain Codec#checked checked}. */
+    public static Optional<CodecLayout> of(Codec<?> codec) {
+        if (codec instanceof CheckedCodec<?> checked) {
+            return of(checked.inner());
+        }
+        return codec instanceof EvolvingCodec<?> derived
+                ? Optional.of(new CodecLayout(LayoutNode.describe(derived.type())))
+                : Optional.empty();
+    }
+
+    /**
+     * Reads the text of {@link #toString}. It skips a byte order mark, blank lines, and those that start with {@code #}.
+     *
+     * @throws IllegalArgumentException if the text is not a layout, or has a type that this version does not know
+     */
+    public static CodecLayout parse(String text) {
+        return new CodecLayout(LayoutNode.parse(text));
+    }
+
+    /** Describes each change since an earlier release, with its fix. Renames and correctly marked additions are omitted. */
+    public List<String> unsafeChangesSince(CodecLayout earlier) {
+        return new LayoutChanges(earlier.root, root).all();
+    }
+
+    /** Returns those of the {@linkplain #unsafeChangesSince unsafe changes} that give stored bytes another meaning. */
+    public List<String> misreadingsOf(CodecLayout earlier) {
+        return new LayoutChanges(earlier.root, root).misreadings();
+    }
+
+    /** Like {@link #misreadingsOf(CodecLayout)}, but only for the record of a command that this layout has encoded. */
+    public List<String> misreadingsOf(CodecLayout earlier, byte[] command) {
+        if (!root.kind().equals(LayoutNode.SEALED) || !earlier.root.kind().equals(LayoutNode.SEALED)) {
+            return misreadingsOf(earlier);
+        }
+        try {
+            return new LayoutChanges(earlier.root, root, LayoutReader.tagOf(reader.decode(command))).misreadings();
+        } catch (IOException e) {
+            return misreadingsOf(earlier);
+        }
+    }
+
+    /**
+     * Returns why a mount with this layout could not decode a command. It is empty if the bytes fit the layout, although a
+     * record's constructor may still reject them.
+     */
+    public Optional<String> whyUnreadable(byte[] command) {
+        try {
+            reader.decode(command);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(e.getMessage() == null ? "the value ends early" : e.getMessage());
+        }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CodecLayout layout && root.equals(layout.root);
+    }
+
+    @Override
+    public int hashCode() {
+        return root.hashCode();
+    }
+
+    /** Returns an indented line for each record, component, element type and enum constant. */
+    @Override
+    public String toString() {
+        return root.toText();
+    }
+}
