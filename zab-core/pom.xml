@@ -59,6 +59,8 @@
             <excludes combine.children="append">
               <!-- Moved to internal packages. -->
               <exclude>io.zab.CodecLayout</exclude>
+              <exclude>io.zab.transport.Waiting</exclude>
+              <exclude>io.zab.transport.Waiting$Timed</exclude>
               <!-- Removed. -->
               <exclude>io.zab.NodeStatus#counts()</exclude>
               <exclude>io.zab.NodeStatus#formed()</exclude>

@@ -23,6 +23,8 @@ module io.zab {
     exports io.zab.concurrent to
             io.zab.transport.netty,
             io.zab.recipes,
+            io.zab.embedded,
+            io.zab.sqlite,
             io.zab.zookeeper,
             io.zab.testkit;
     exports io.zab.protocol to

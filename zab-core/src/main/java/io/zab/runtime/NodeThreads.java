@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.concurrent.Waiting;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.log.LogThread;
 import io.zab.runtime.request.CallbackThread;
@@ -9,7 +10,6 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.runtime.support.StopSignal;
 import io.zab.runtime.support.Threads;
-import io.zab.transport.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.zab.runtime;
 
 import io.zab.Reason;
+import io.zab.concurrent.Waiting;
 import io.zab.protocol.peer.Peer;
 import io.zab.runtime.support.StopSignal;
 import io.zab.storage.Store;
-import io.zab.transport.Waiting;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 

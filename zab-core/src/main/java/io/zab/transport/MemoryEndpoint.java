@@ -1,6 +1,7 @@
 package io.zab.transport;
 
 import io.zab.PeerId;
+import io.zab.concurrent.Waiting;
 import io.zab.message.Message;
 import java.util.ArrayList;
 import java.util.List;

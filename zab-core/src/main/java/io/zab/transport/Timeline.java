@@ -1,5 +1,6 @@
 package io.zab.transport;
 
+import io.zab.concurrent.Waiting;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;

@@ -6,7 +6,7 @@
  * </pre>
  *
  * <p>Start at {@link io.zab.transport.Transport}. The protocol relies on the guarantees listed there, and the testkit's
- * conformance suite checks them. {@link io.zab.transport.Waiting} helps to implement {@code close()}.
+ * conformance suite checks them.
  *
  * <p>This package uses the value types of {@code io.zab} and {@code io.zab.message}. It depends on neither storage nor
  * the protocol.

@@ -1,6 +1,6 @@
 package io.zab.sqlite;
 
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;

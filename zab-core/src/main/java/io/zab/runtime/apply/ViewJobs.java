@@ -1,12 +1,12 @@
 package io.zab.runtime.apply;
 
+import io.zab.concurrent.Waiting;
 import io.zab.protocol.ondisk.ApplyControl.Kind;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.runtime.support.Threads;
 import io.zab.storage.ViewOutput;
-import io.zab.transport.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.zab.runtime.backup;
 
 import io.zab.Snapshot;
+import io.zab.concurrent.Waiting;
 import io.zab.runtime.apply.StateMachineRunner;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.storage.ViewOutput;
-import io.zab.transport.Waiting;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.zab.runtime.log;
 
+import io.zab.concurrent.Waiting;
 import io.zab.runtime.support.Threads;
 import io.zab.storage.Background;
-import io.zab.transport.Waiting;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.zab.runtime.log;
 
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 

@@ -1,8 +1,8 @@
 package io.zab.runtime.mount;
 
 import io.zab.Snapshot;
+import io.zab.concurrent.Waiting;
 import io.zab.runtime.support.Threads;
-import io.zab.transport.Waiting;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,8 +1,8 @@
 package io.zab.runtime.ondisk;
 
+import io.zab.concurrent.Waiting;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.Threads;
-import io.zab.transport.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

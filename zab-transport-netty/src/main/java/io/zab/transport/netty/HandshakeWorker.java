@@ -1,6 +1,6 @@
 package io.zab.transport.netty;
 
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.slf4j.Logger;

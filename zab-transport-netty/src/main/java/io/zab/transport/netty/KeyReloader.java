@@ -1,8 +1,8 @@
 package io.zab.transport.netty;
 
 import io.zab.StartException;
+import io.zab.concurrent.Waiting;
 import io.zab.transport.Hello;
-import io.zab.transport.Waiting;
 import io.zab.transport.netty.keys.Certificates;
 import io.zab.transport.netty.keys.ExpiryWarnings;
 import io.zab.transport.netty.keys.KeyException;

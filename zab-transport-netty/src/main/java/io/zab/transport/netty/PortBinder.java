@@ -9,7 +9,7 @@ import io.netty.util.concurrent.Promise;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.StartException;
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.loop.Libraries;
 import java.io.IOException;

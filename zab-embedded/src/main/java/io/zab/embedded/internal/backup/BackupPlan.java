@@ -1,6 +1,6 @@
 package io.zab.embedded.internal.backup;
 
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

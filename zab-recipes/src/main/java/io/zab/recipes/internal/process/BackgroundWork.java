@@ -1,6 +1,6 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -1,8 +1,8 @@
 package io.zab.recipes.internal.process;
 
 import io.zab.concurrent.ThreadLimit;
+import io.zab.concurrent.Waiting;
 import io.zab.recipes.internal.format.FailureText;
-import io.zab.transport.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

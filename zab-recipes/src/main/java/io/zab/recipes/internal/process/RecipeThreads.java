@@ -2,11 +2,11 @@ package io.zab.recipes.internal.process;
 
 import io.zab.concurrent.LeaseClock;
 import io.zab.concurrent.StageExecutor;
+import io.zab.concurrent.Waiting;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Origin;
-import io.zab.transport.Waiting;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.concurrent.Waiting;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.RecipeThreads;
-import io.zab.transport.Waiting;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

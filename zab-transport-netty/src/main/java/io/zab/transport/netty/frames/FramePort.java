@@ -10,7 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import io.zab.transport.netty.keys.TlsFailures;
 import io.zab.transport.netty.loop.EventLoops;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.zab.transport.netty.loop;
 
 import io.netty.util.NetUtil;
-import io.zab.transport.Waiting;
+import io.zab.concurrent.Waiting;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.process.lock;
 
 import io.zab.DeadlinePassedException;
 import io.zab.OverloadedException;
+import io.zab.concurrent.Waiting;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
@@ -10,7 +11,6 @@ import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.process.BlockingCalls;
 import io.zab.recipes.internal.process.UpgradeHeldException;
 import io.zab.recipes.internal.process.Wait;
-import io.zab.transport.Waiting;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

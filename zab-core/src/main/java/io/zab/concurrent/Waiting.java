@@ -1,13 +1,8 @@
-package io.zab.transport;
+package io.zab.concurrent;
 
-import io.zab.concurrent.Blocking;
 import java.util.List;
 
-/**
- * Uninterruptible waits with a deadline, for {@code close()} methods that must clean up fully and still return.
- *
- * <p>The runtime and the built-in transports use these, and custom transports may too.
- */
+/** Uninterruptible waits with a deadline, for {@code close()} methods that must clean up fully and still return. */
 public final class Waiting {
     /** A wait with a timeout. */
     @FunctionalInterface
@@ -37,7 +32,7 @@ public final class Waiting {
         try {
             while (true) {
                 try {
-                    return Blocking.await(() -> wait.await(Math.max(0, untilNanos - Timeline.now())));
+                    return Blocking.await(() -> wait.await(Math.max(0, untilNanos - System.nanoTime())));
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
