@@ -12,6 +12,7 @@ import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.OwnId;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.embedded.internal.backup.ScheduledBackups;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.VoterChange;
 import io.zab.embedded.internal.Advice;
 import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.PropertyNames;
 import io.zab.embedded.internal.TypedText;
 import java.io.IOException;
 import java.net.InetAddress;

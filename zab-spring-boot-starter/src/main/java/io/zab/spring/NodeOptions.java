@@ -1,10 +1,10 @@
 package io.zab.spring;
 
 import io.zab.ZabNode;
-import io.zab.embedded.PropertyNames;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.PropertyNames;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.transport.Transport;

@@ -5,7 +5,6 @@ import io.zab.StartException;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
-import io.zab.embedded.OwnId;
 import io.zab.embedded.Standalone;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.backup.BackupPlan;

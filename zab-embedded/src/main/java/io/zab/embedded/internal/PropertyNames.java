@@ -1,7 +1,4 @@
-package io.zab.embedded;
-
-import io.zab.embedded.internal.Advice;
-import io.zab.embedded.internal.Key;
+package io.zab.embedded.internal;
 
 /** Restates the library's messages for users who configure a node through {@code zab.*} properties. */
 public final class PropertyNames {

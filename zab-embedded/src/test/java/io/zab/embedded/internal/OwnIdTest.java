@@ -1,4 +1,4 @@
-package io.zab.embedded;
+package io.zab.embedded.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,8 +1,9 @@
-package io.zab.embedded;
+package io.zab.embedded.internal;
 
 import io.zab.PeerAddress;
 import io.zab.Peers;
 import io.zab.StartException;
+import io.zab.embedded.Zab;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
