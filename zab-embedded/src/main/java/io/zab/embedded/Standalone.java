@@ -1,5 +1,7 @@
 package io.zab.embedded;
 
+import static io.zab.embedded.internal.ZabLog.LOG;
+
 import io.zab.DataDirectoryException;
 import io.zab.Members;
 import io.zab.PeerId;
@@ -13,15 +15,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts a node that is a whole cluster and has no network. Applications call {@link Zab#standalone} instead. */
 public final class Standalone {
     /** The id of every standalone node. It keeps this id when it grows into a cluster. */
     public static final int ID = 1;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Zab.class);
     /** The node waits only for its own disk and state machines, but may have a long log to replay. */
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
 

@@ -1,5 +1,7 @@
 package io.zab.zookeeper;
 
+import static io.zab.zookeeper.internal.connection.ServerLog.LOG;
+
 import io.zab.StartException;
 import io.zab.zookeeper.internal.auth.Credentials;
 import io.zab.zookeeper.internal.auth.Policy;
@@ -31,8 +33,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Configures a {@link ZkServer}. A method throws {@link IllegalArgumentException} for an invalid value. */
 public final class ZkServerBuilder {
@@ -43,7 +43,6 @@ public final class ZkServerBuilder {
         NEED
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(10);
     private static final Duration SESSION_TIMEOUT_MAX = Duration.ofMillis(Integer.MAX_VALUE);
     private static final long CLIENT_BYTES_MIN = 16 << 20;

@@ -1,7 +1,8 @@
 package io.zab.embedded.internal;
 
+import static io.zab.embedded.internal.ZabLog.LOG;
+
 import io.zab.StartException;
-import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ManagedClient;
 import io.zab.embedded.internal.client.TokenText;
 import io.zab.recipes.CoordinationOptions;
@@ -27,7 +28,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** The checked settings of a client of servers. */
 public final class ClientProperties {
@@ -166,7 +166,7 @@ public final class ClientProperties {
         if (bundles != null && values.has(Key.TLS_BUNDLE)) {
             if (values.has(Key.TLS_CA)) {
                 // An application may fill its bundle from its own variable ZAB_TLS_CA.
-                LoggerFactory.getLogger(Zab.class).warn("Ignoring {}: the client has a bundle", Key.TLS_CA);
+                LOG.warn("Ignoring {}: the client has a bundle", Key.TLS_CA);
             }
             return rereading(bundles.apply(values.text(Key.TLS_BUNDLE).orElseThrow()));
         }
@@ -197,7 +197,7 @@ public final class ClientProperties {
                 failing.set(false);
             } catch (PropertyException e) {
                 if (!failing.getAndSet(true)) {
-                    LoggerFactory.getLogger(Zab.class).warn("{}. Its previous content stays in use", e.getMessage());
+                    LOG.warn("{}. Its previous content stays in use", e.getMessage());
                 }
             }
             return Objects.requireNonNull(last.get());

@@ -1,12 +1,13 @@
 package io.zab.embedded.internal;
 
+import static io.zab.embedded.internal.ZabLog.LOG;
+
 import io.zab.DataDirectoryException;
 import io.zab.StartException;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Standalone;
-import io.zab.embedded.Zab;
 import io.zab.embedded.internal.backup.BackupPlan;
 import io.zab.embedded.internal.backup.EarlierBackups;
 import io.zab.recipes.Coordination;
@@ -25,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** The checked settings of one node, from which it starts once. The library checks the ranges of their values. */
 public final class NodeSettings {
@@ -60,8 +60,8 @@ public final class NodeSettings {
         }
         Stream.of(Key.SERVERS, Key.TOKEN, Key.TOKEN_FILE)
                 .filter(values::has)
-                .forEach(key -> LoggerFactory.getLogger(Zab.class)
-                        .warn("Ignoring {}: it configures a client, but the other settings start a node", key));
+                .forEach(key ->
+                        LOG.warn("Ignoring {}: it configures a client, but the other settings start a node", key));
         if (standalone) {
             refuseClusterKeys();
         } else {
@@ -167,7 +167,7 @@ public final class NodeSettings {
         String reason = values.replaceOptions(earlierBackups.describe());
         CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run).execute(() -> {
             if (String.valueOf(node.status().notReadyReason()).contains(reason)) {
-                LoggerFactory.getLogger(Zab.class).warn("not ready: {}", reason);
+                LOG.warn("not ready: {}", reason);
             }
         });
     }

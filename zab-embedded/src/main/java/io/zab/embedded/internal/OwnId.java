@@ -1,9 +1,10 @@
 package io.zab.embedded.internal;
 
+import static io.zab.embedded.internal.ZabLog.LOG;
+
 import io.zab.PeerAddress;
 import io.zab.Peers;
 import io.zab.StartException;
-import io.zab.embedded.Zab;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -16,12 +17,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds this machine's entry in a peer list, so that all nodes can have the same settings. */
 public final class OwnId {
-    private static final Logger LOG = LoggerFactory.getLogger(Zab.class);
     private static final long LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** What the operating system knows about this machine. Both methods may block. */

@@ -1,13 +1,12 @@
 package io.zab.embedded.internal;
 
-import io.zab.embedded.Zab;
+import static io.zab.embedded.internal.ZabLog.LOG;
+
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads values as people type them. Properties files and env files keep the quotes and comments that a shell drops. */
 public final class TypedText {
@@ -15,7 +14,6 @@ public final class TypedText {
     public static final String UNDECODABLE = " has bytes that are not valid UTF-8. Save its file as UTF-8."
             + " For a variable or an argument, set a locale such as LC_ALL=C.UTF-8";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Zab.class);
     private static final String QUOTE = "[\"'`\u2018\u2019\u201C\u201D]";
     private static final String BLANK = "[\\p{IsWhite_Space}\\p{Cf}]";
     private static final String COMMENT = BLANK + "(#|;|!|//)";

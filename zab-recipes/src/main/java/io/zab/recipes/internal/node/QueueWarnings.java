@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
@@ -10,15 +11,12 @@ import io.zab.recipes.queue.QueueStats;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs dead letters and full queues, on the leader and on the node of the consumer or the sender. It also remembers which
  * queues are full, because the bounds belong to each offer and the state does not keep them. The caller holds the monitor.
  */
 public final class QueueWarnings implements QueueState.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final int QUEUES_MAX = 1_024;
 

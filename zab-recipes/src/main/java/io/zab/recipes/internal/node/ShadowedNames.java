@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.process.RecipeProcess;
@@ -9,15 +10,12 @@ import io.zab.recipes.internal.state.RecipeParts;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns if a name that this node uses in its namespace is also in use without one. That happens when a service gains a
  * namespace and leaves its messages or keys behind. It cannot be refused, because the name may be another service's.
  */
 final class ShadowedNames implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NAMES_MAX = 1000;
 

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Query;
@@ -10,13 +11,9 @@ import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import io.zab.recipes.internal.format.command.Records;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Announces this process's application in each session, as soon as mount version 3 is active. */
 final class Announcer implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     private final RecipeProcess process;
     private long announcedSession;
     private int announcedVersion;
@@ -27,7 +24,6 @@ final class Announcer implements StateListener {
 
     /** Returns whether the session's claims may be sent. If not, they are flushed after the announcement. */
     boolean announce(long session) {
-
         if (!isMissing(session)) {
             return true;
         }

@@ -1,10 +1,11 @@
 package io.zab.recipes.internal.process;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.concurrent.BlockedCalls;
 import io.zab.concurrent.StageExecutor;
 import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.Waiting;
-import io.zab.recipes.Coordination;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's callbacks: its listeners and the stages of its futures. One thread is enough while they return
@@ -38,7 +37,6 @@ final class CallbackPool {
     static final int CHECKS_MAX = 15;
     private static final String BLOCKED = "A recipe callback has not returned for over {} s. A blocked watcher or"
             + " listener gets no further events, so move long work to a thread of your own. {}";
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int THREADS_MAX = 256;
     private static final int RESERVE_THREADS_MAX = 64;
     private static final long LIMIT_WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);

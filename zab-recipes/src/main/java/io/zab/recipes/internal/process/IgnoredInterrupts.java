@@ -1,14 +1,12 @@
 package io.zab.recipes.internal.process;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.concurrent.BlockedCalls;
-import io.zab.recipes.Coordination;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns about tasks and handlers that still run long after their interrupt. The caller holds the process's monitor. */
 public final class IgnoredInterrupts {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     static final long LIMIT_NANOS = CallbackPool.CHECKS_MAX * CallbackPool.CHECK_NANOS;
 
     /** A lost session interrupts thousands of handlers at once, and each stack pauses the JVM. */

@@ -1,9 +1,10 @@
 package io.zab.recipes.internal.process;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.concurrent.LeaseClock;
 import io.zab.concurrent.StageExecutor;
 import io.zab.concurrent.Waiting;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Origin;
@@ -12,12 +13,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The timer thread and the callback threads of an {@link Engine}, in a node or in a client. */
 public abstract class RecipeThreads implements Platform {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long TASKS_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Nothing depends on this limit. It bounds the harm of a missed wake-up. */
     private static final long SLEEP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);

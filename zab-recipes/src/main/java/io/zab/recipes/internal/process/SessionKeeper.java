@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.MountHost;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.Records;
@@ -9,15 +10,12 @@ import io.zab.recipes.internal.format.command.SessionCommand;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens this process's session on first use, renews its lease, refutes suspicions, and replaces the session when its
  * lease runs out. It never adopts a session of an earlier process. See {@code Sessions} for why this is safe.
  */
 public final class SessionKeeper {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int RENEWALS_PER_LEASE = 10;
 
     /**

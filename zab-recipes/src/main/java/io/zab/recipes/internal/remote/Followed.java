@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -18,15 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client's subscriptions. One that a server declines is <i>suspended</i> until a server answers it. Meanwhile the client asks
  * for it again, refuses new ones and is not ready.
  */
 final class Followed {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final class Subscription {

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.remote;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.concurrent.Waiting;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.process.Engine;
@@ -10,12 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs an {@link Engine} in a client, as {@code RecipeMount} does on a node. Thread-safe. */
 public final class RemoteRecipes extends RecipeThreads implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RemoteHost host;

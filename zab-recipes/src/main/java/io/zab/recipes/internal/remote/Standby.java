@@ -1,19 +1,16 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Link;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a link to a second server, and gives it to {@link Uplink} when the client needs a server. The link is opened in
  * advance, because the handshakes of all clients of a failed server can take longer than a lease.
  */
 final class Standby implements ServerLink.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     private static final int HEAD_START_TICKS = 4;
     private static final int BACKOFF_TICKS_MAX = 10 * Uplink.ROUND_TICKS;
 

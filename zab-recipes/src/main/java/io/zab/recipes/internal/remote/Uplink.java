@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
@@ -10,16 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a client attached to a server that has a quorum, and owns the link in use. While its server passes no barrier, it
  * asks {@link Standby}, then {@link Dials}, and moves to the first server that passes one.
  */
 final class Uplink implements ServerLink.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     /** A round sets the pace of moves, so that a longer lease does not slow them. A shorter lease replaces it. */
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(6);
 

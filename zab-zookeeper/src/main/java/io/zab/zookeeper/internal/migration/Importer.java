@@ -1,9 +1,10 @@
 package io.zab.zookeeper.internal.migration;
 
+import static io.zab.zookeeper.internal.connection.ServerLog.LOG;
+
 import io.zab.MountHost;
 import io.zab.StartException;
 import io.zab.ZabException;
-import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.CommandFormat;
 import io.zab.zookeeper.internal.state.Imports;
@@ -20,12 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Proposes the blocks of an exported tree. It continues an import that a restart or another node has begun. */
 public final class Importer {
-    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final Duration STEP_DEADLINE = Duration.ofSeconds(30);
     private static final long RETRY_MILLIS = 200;
 

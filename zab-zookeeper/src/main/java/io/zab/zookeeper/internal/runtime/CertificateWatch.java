@@ -1,6 +1,7 @@
 package io.zab.zookeeper.internal.runtime;
 
-import io.zab.zookeeper.ZkServer;
+import static io.zab.zookeeper.internal.connection.ServerLog.LOG;
+
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
@@ -17,15 +18,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks when the certificate of the secure port expires. It warns daily from 30 days before, but only in the last third
  * of the certificate's lifetime, by which time a short-lived one is normally renewed. Thread-safe.
  */
 final class CertificateWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final int WARNING_DAYS = 30;
 
     private @Nullable SSLContext inspected;

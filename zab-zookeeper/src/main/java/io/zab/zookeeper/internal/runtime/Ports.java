@@ -1,5 +1,7 @@
 package io.zab.zookeeper.internal.runtime;
 
+import static io.zab.zookeeper.internal.connection.ServerLog.LOG;
+
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -13,7 +15,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.zab.StartException;
 import io.zab.concurrent.ThreadLimit;
-import io.zab.zookeeper.ZkServer;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Objects;
@@ -25,12 +26,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Binds the client ports. */
 final class Ports {
-    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final long BIND_SECONDS = 30;
     private static final int TLS_TASKS_MAX = 16_384;
     private static final long CERTIFICATE_CHECK_SECONDS = 2;

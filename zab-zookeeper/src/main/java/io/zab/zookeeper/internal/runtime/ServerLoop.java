@@ -1,5 +1,7 @@
 package io.zab.zookeeper.internal.runtime;
 
+import static io.zab.zookeeper.internal.connection.ServerLog.LOG;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
@@ -9,7 +11,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.zab.MountHost;
-import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.internal.connection.FourLetterHandler;
 import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.connection.ServerSettings;
@@ -26,12 +27,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The thread that runs a {@link Frontend} and its sockets. */
 final class ServerLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final long WAIT_SECONDS = 5;
     /** The time for commands and their events in one turn. */
     private static final long INBOX_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

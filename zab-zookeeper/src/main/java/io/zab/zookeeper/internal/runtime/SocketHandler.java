@@ -1,5 +1,7 @@
 package io.zab.zookeeper.internal.runtime;
 
+import static io.zab.zookeeper.internal.connection.ServerLog.LOG;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -7,7 +9,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.internal.connection.ClientChannel;
 import io.zab.zookeeper.internal.connection.Connection;
 import java.io.IOException;
@@ -17,13 +18,9 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects one socket to its {@link Connection}. */
 final class SocketHandler extends ChannelInboundHandlerAdapter implements ClientChannel {
-    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
-
     private final ServerLoop loop;
     private final SocketChannel socket;
     private final InetSocketAddress address;

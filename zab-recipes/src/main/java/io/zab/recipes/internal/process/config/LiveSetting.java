@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.config;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.Codec;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
@@ -23,16 +24,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Derives a setting from the key's replicated history, and decodes it again only when the key has changed. It registers
  * nothing unless it has a listener. Any thread.
  */
 final class LiveSetting<T> implements Setting<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     /** Shared by a node's settings, so that without a quorum only one of them waits for the deadline. */
     static final class FirstReads {
         private volatile boolean failing;

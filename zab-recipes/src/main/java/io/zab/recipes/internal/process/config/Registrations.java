@@ -1,11 +1,12 @@
 package io.zab.recipes.internal.process.config;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.PayloadTooLargeException;
 import io.zab.concurrent.ZabFuture;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Registration;
 import io.zab.recipes.internal.format.Answer;
@@ -35,15 +36,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The ephemeral keys that one process writes again in each new session, and whenever they are absent. The latter write
  * requires that the key is still absent, so two owners do not overwrite each other.
  */
 final class Registrations implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RecipeProcess process;

@@ -1,8 +1,9 @@
 package io.zab.recipes.internal.process.config;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
@@ -20,8 +21,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The watches of one process. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * <p>A record visits only the cursors whose prefix it changes. An idle cursor reads its revision from {@link #checked}.
  */
 final class Watches implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** The most revisions that a watcher receives before other callbacks have a turn. */
     private static final int REVISIONS_PER_TURN = 256;

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.job;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.NodeClosedException;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -27,12 +28,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The job runners of one process, and what they share. All methods run under the monitor. */
 public final class Jobs implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long CONFLICT_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
     /** How long a replaced runner may stay open before that is logged. */

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.job;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.MountHost;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
@@ -30,8 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One runner of a job. It takes one step at a time, and {@link #advance} chooses the next from the replicated state. It
@@ -39,7 +38,6 @@ import org.slf4j.LoggerFactory;
  * it runs under the monitor.
  */
 public final class LocalRunner extends Claim implements JobRunner, BackgroundWork {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Bounds the threads that tasks which never return can use up. */

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.job;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.MountHost;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
@@ -20,8 +21,6 @@ import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Executes the runs that one runner wins. It revokes a run at its maximum run time or after a forced release, and
@@ -30,8 +29,6 @@ import org.slf4j.LoggerFactory;
 final class RunSupervisor {
     /** How long an interrupted task has to return. */
     static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     interface EndListener {
         /**

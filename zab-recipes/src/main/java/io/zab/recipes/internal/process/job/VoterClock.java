@@ -1,14 +1,13 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The wall-clock time by which jobs are due: the time that a majority of the voters has reached. So a minority of wrong
@@ -18,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * its arrival, so a delay can make the result late but not early. All methods run under the monitor.
  */
 public abstract class VoterClock {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     /** Clocks that differ by no more than this count as equal. */
     private static final long TOLERANCE_MILLIS = 250;
 

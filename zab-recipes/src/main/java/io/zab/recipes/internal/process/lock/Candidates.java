@@ -1,8 +1,9 @@
 package io.zab.recipes.internal.process.lock;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.NodeClosedException;
 import io.zab.ZabException;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.election.Candidacy;
@@ -19,12 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The threads of {@link Election#run}, one per candidacy. */
 public final class Candidates implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_SECONDS = 1;
 
     private final RecipeProcess process;

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.lock;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.MountHost;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.election.LeaderWatch;
 import io.zab.recipes.internal.format.Kind;
@@ -18,15 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The listeners for election leaders on one process. A watch compares the state with what it last delivered, so it has no
  * queue, and a snapshot is like any other change.
  */
 final class LeaderWatches implements StateListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NOTHING_DELIVERED = -1;
 

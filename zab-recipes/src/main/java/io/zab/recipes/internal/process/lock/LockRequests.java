@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.lock;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.concurrent.ZabFuture;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
 import io.zab.recipes.SessionLostException;
@@ -31,12 +32,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates the requests for one lock, semaphore or election. Any thread. */
 public final class LockRequests implements FencedSemaphore {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     /** How long the code that uses a revoked or expired hold has to stop, before the node releases the hold for it. */
     private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -1,9 +1,10 @@
 package io.zab.recipes.internal.process.lock;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.DeadlinePassedException;
 import io.zab.OverloadedException;
 import io.zab.concurrent.Waiting;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.Checks;
@@ -23,14 +24,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Lock} view of a fenced lock. Each thread has its own hold, so threads queue in the cluster like nodes do.
  */
 public final class ThreadOwnedLock implements Lock {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The holds of one process's threads. An entry exists only while its thread owns the lock. */

@@ -1,9 +1,10 @@
 package io.zab.recipes.internal.process.queue;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
@@ -42,12 +43,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One queue with its codec and options. Any thread. */
 public final class QueueHandle<T> implements WorkQueue<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     /**
      * The redelivery delay of an undecodable message. It gives a consumer with a newer codec time to take the message
      * before its attempts are used up.

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.process.queue;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.MountHost;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
@@ -16,8 +17,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a handle work while mount version 1 is active, whose records must name the bounds that the queue was created with.
@@ -25,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * the handle uses the queue's bounds, so that a rolling deploy keeps working.
  */
 final class VersionOneBounds {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     /** How long requests wait for version 2 before they use the queue's bounds. */
     private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.process.work;
 
-import io.zab.recipes.Coordination;
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.WorkCommand;
@@ -11,16 +12,12 @@ import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.SessionHold;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One ownership of one item on one worker: start, stop, release, in that order. All methods run under the
  * monitor; the handler runs on the callback executor.
  */
 final class ItemRun {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     private final RecipeProcess process;
     private final LocalWorker worker;
     private final String item;

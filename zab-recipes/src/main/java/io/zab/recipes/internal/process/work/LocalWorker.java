@@ -1,9 +1,10 @@
 package io.zab.recipes.internal.process.work;
 
+import static io.zab.recipes.internal.process.RecipeLog.LOG;
+
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.PayloadTooLargeException;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
@@ -40,15 +41,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One worker of this process. It starts and stops items so that they match the replicated state, and joins again in
  * each new session. Methods other than those of {@link Worker} run under the monitor.
  */
 final class LocalWorker extends Claim implements Worker, BackgroundWork {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long REJOIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /**
      * After a lost session, the name may be in use with other options or by another recipe, possibly for a long time.

@@ -1,0 +1,11 @@
+package io.zab.embedded.internal;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The logger of a start from settings. It has the entry class's name, by which users configure it. */
+public final class ZabLog {
+    public static final Logger LOG = LoggerFactory.getLogger("io.zab.embedded.Zab");
+
+    private ZabLog() {}
+}
