@@ -18,9 +18,9 @@ class_of() {
   case $1 in
     hello) echo io.zab.transport.netty.HelloFuzzTest ;;
     frames) echo io.zab.transport.netty.codec.FramesFuzzTest ;;
-    log) echo io.zab.testkit.fuzz.LogFuzzTest ;;
-    snapshot) echo io.zab.testkit.fuzz.SnapshotFuzzTest ;;
-    meta) echo io.zab.testkit.fuzz.MetaFuzzTest ;;
+    log) echo io.zab.testkit.internal.fuzz.LogFuzzTest ;;
+    snapshot) echo io.zab.testkit.internal.fuzz.SnapshotFuzzTest ;;
+    meta) echo io.zab.testkit.internal.fuzz.MetaFuzzTest ;;
     peers) echo io.zab.PeerListFuzzTest ;;
     zk-requests) echo io.zab.zookeeper.protocol.RequestsFuzzTest ;;
     zk-records) echo io.zab.zookeeper.protocol.RecordsFuzzTest ;;
@@ -68,7 +68,7 @@ for target in "${targets[@]}"; do
   TIMEFORMAT='CPU time: %U s user, %S s system'
   # The hooks are limited to zab's classes because Jazzer's check of Unsafe fails on Netty's queues.
   time java -Xmx512m -XX:+UseSerialGC -cp "$FUZZ_CLASSPATH" com.code_intelligence.jazzer.Jazzer \
-    --target_class=io.zab.testkit.fuzz.JazzerEntry --target_args="$(class_of "$target") corpus" \
+    --target_class=io.zab.testkit.internal.fuzz.JazzerEntry --target_args="$(class_of "$target") corpus" \
     --instrumentation_includes='io.zab.**' --custom_hook_includes='io.zab.**' --keep_going=10 \
     -max_total_time="$seconds" -timeout="${FUZZ_TIMEOUT:-10}" -max_len=4096 -use_value_profile=1 \
     "${input:-corpus}" >log.txt 2>&1 || status=1

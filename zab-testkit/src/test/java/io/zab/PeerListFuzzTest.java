@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.testkit.fuzz.FuzzTarget;
-import io.zab.testkit.fuzz.Fuzzing;
+import io.zab.testkit.internal.fuzz.FuzzTarget;
+import io.zab.testkit.internal.fuzz.Fuzzing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

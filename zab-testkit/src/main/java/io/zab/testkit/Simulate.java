@@ -1,16 +1,16 @@
 package io.zab.testkit;
 
 import io.zab.testkit.copies.Mishandled;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.run.Campaign;
-import io.zab.testkit.run.Failure;
-import io.zab.testkit.run.Lengths;
-import io.zab.testkit.run.Plan;
-import io.zab.testkit.run.Shrinker;
-import io.zab.testkit.run.Worlds;
-import io.zab.testkit.sim.Coverage;
-import io.zab.testkit.sim.HealTimes;
-import io.zab.testkit.sim.Simulation;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.run.Campaign;
+import io.zab.testkit.internal.run.Failure;
+import io.zab.testkit.internal.run.Lengths;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.run.Shrinker;
+import io.zab.testkit.internal.run.Worlds;
+import io.zab.testkit.internal.sim.Coverage;
+import io.zab.testkit.internal.sim.HealTimes;
+import io.zab.testkit.internal.sim.Simulation;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

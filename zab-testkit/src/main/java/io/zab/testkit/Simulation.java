@@ -3,14 +3,14 @@ package io.zab.testkit;
 import io.zab.Codec;
 import io.zab.StateMachine;
 import io.zab.TypedStateMachine;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.run.Campaign;
-import io.zab.testkit.run.Failure;
-import io.zab.testkit.run.Plan;
-import io.zab.testkit.run.Shrinker;
-import io.zab.testkit.run.Shrunk;
-import io.zab.testkit.run.Worlds;
-import io.zab.testkit.sim.Options;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.run.Campaign;
+import io.zab.testkit.internal.run.Failure;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.run.Shrinker;
+import io.zab.testkit.internal.run.Shrunk;
+import io.zab.testkit.internal.run.Worlds;
+import io.zab.testkit.internal.sim.Options;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
@@ -169,7 +169,7 @@ public final class Simulation<M extends StateMachine> {
         Plan plan = Plan.parse(settings.plan(0).words() + " " + words);
         AtomicLong transactions = new AtomicLong();
         try (Runs worlds = new Runs(settings, transactions::incrementAndGet)) {
-            io.zab.testkit.sim.Simulation world = worlds.make(plan, settings.trace(), 1);
+            io.zab.testkit.internal.sim.Simulation world = worlds.make(plan, settings.trace(), 1);
             Failure failure = Failure.of(world, plan);
             if (failure != null) {
                 throw toFailure(new Shrunk(failure, failure, 1, 0), worlds);
@@ -208,12 +208,12 @@ public final class Simulation<M extends StateMachine> {
         }
 
         @Override
-        public io.zab.testkit.sim.Simulation make(Plan plan, @Nullable PrintStream trace, int kept) {
+        public io.zab.testkit.internal.sim.Simulation make(Plan plan, @Nullable PrintStream trace, int kept) {
             close();
             MachineWorkload<?> workload = settings.workload(transactions);
             current.put(Thread.currentThread(), workload);
             Options options = new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), settings.setup());
-            return new io.zab.testkit.sim.Simulation(options, workload, trace, kept);
+            return new io.zab.testkit.internal.sim.Simulation(options, workload, trace, kept);
         }
 
         /** Ends the calling thread's run. */

@@ -2,9 +2,9 @@ package io.zab.testkit;
 
 import io.zab.StateMachine;
 import io.zab.testkit.internal.ReorderWarning;
-import io.zab.testkit.run.Plan;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.sim.Setup;
 import io.zab.testkit.sim.Fault;
-import io.zab.testkit.sim.Setup;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

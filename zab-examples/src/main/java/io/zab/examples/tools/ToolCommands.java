@@ -2,7 +2,7 @@ package io.zab.examples.tools;
 
 import io.zab.server.program.CommandSet;
 import io.zab.server.program.Terminal;
-import io.zab.testkit.run.Worlds;
+import io.zab.testkit.internal.run.Worlds;
 import java.util.List;
 
 /** The commands that the example jar adds to those of the server. */

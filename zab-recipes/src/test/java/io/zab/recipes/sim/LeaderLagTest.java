@@ -4,7 +4,7 @@ import static io.zab.recipes.sim.LoadRun.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
-import io.zab.testkit.sim.Simulation;
+import io.zab.testkit.internal.sim.Simulation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

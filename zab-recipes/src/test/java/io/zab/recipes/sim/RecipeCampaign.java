@@ -1,13 +1,13 @@
 package io.zab.recipes.sim;
 
-import io.zab.testkit.run.Campaign;
-import io.zab.testkit.run.Failure;
-import io.zab.testkit.run.Plan;
+import io.zab.testkit.internal.run.Campaign;
+import io.zab.testkit.internal.run.Failure;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.sim.Options;
+import io.zab.testkit.internal.sim.Reduction;
+import io.zab.testkit.internal.sim.Setup;
+import io.zab.testkit.internal.sim.Simulation;
 import io.zab.testkit.sim.Fault;
-import io.zab.testkit.sim.Options;
-import io.zab.testkit.sim.Reduction;
-import io.zab.testkit.sim.Setup;
-import io.zab.testkit.sim.Simulation;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.zab.recipes.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.testkit.run.Plan;
-import io.zab.testkit.sim.Simulation;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.sim.Simulation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.zab.recipes.sim;
 
 import io.zab.Zxid;
 import io.zab.recipes.Hold;
-import io.zab.testkit.sim.RunControl;
+import io.zab.testkit.internal.sim.RunControl;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
-import io.zab.testkit.sim.RunControl;
+import io.zab.testkit.internal.sim.RunControl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.zab.Applied;
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.ResultLostException;
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Violation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -12,7 +12,7 @@ import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.recipes.Coordination;
 import io.zab.storage.Disk;
-import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.internal.disk.SimDisk;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import java.nio.file.Path;

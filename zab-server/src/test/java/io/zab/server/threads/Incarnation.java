@@ -11,7 +11,7 @@ import io.zab.ZabNode;
 import io.zab.runtime.NodeConfig;
 import io.zab.runtime.NodeStarter;
 import io.zab.runtime.admission.MemoryBudget;
-import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.internal.disk.SimDisk;
 import io.zab.transport.Transport;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.zab.embedded.internal.ManagedNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.server.threads.Operation.Kind;
-import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.internal.disk.SimDisk;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;

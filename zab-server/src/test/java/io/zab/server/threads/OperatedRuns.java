@@ -1,8 +1,8 @@
 package io.zab.server.threads;
 
 import io.zab.server.threads.Operation.Kind;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.sim.Randoms;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.sim.Randoms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

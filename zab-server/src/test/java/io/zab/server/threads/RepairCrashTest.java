@@ -11,7 +11,7 @@ import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
 import io.zab.storage.DiskStore;
 import io.zab.storage.RepairFiles;
-import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.internal.disk.SimDisk;
 import io.zab.transport.InMemoryNetwork;
 import java.io.IOException;
 import java.time.Duration;

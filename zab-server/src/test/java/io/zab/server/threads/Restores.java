@@ -6,7 +6,7 @@ import io.zab.Mount;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
 import io.zab.storage.DiskFile;
-import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.internal.disk.SimDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.zab.server.threads;
 
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
-import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.internal.disk.SimDisk;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -1,8 +1,8 @@
 package io.zab.testkit.copies;
 
 import io.zab.Role;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.sim.Randoms;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.sim.Randoms;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.EnumMap;

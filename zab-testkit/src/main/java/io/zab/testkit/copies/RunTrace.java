@@ -2,8 +2,8 @@ package io.zab.testkit.copies;
 
 import io.zab.message.Message;
 import io.zab.message.Place;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.sim.Say;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.sim.Say;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;

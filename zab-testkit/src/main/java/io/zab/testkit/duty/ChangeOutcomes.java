@@ -2,8 +2,8 @@ package io.zab.testkit.duty;
 
 import io.zab.PeerId;
 import io.zab.protocol.ChangeOutcome;
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.ModelChange;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.ModelChange;
 import java.util.Collections;
 import java.util.Set;
 

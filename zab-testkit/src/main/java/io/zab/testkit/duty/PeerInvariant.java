@@ -6,7 +6,7 @@ import io.zab.Reason;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Mark;
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Violation;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -14,9 +14,9 @@ import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.duty.ChangeOutcomes;
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.ModelPeer;
-import io.zab.testkit.model.ModelRead;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelRead;
 import java.util.List;
 
 /** An action of one peer during a step, to be reported to the model and the invariants. */

@@ -1,7 +1,7 @@
 package io.zab.testkit.exhaustive;
 
-import io.zab.testkit.model.Mix;
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Mix;
+import io.zab.testkit.internal.model.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

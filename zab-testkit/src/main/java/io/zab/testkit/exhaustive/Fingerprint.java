@@ -1,7 +1,7 @@
 package io.zab.testkit.exhaustive;
 
 import io.zab.message.Batch;
-import io.zab.testkit.model.Mix;
+import io.zab.testkit.internal.model.Mix;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;

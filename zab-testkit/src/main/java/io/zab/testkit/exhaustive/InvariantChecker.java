@@ -1,7 +1,7 @@
 package io.zab.testkit.exhaustive;
 
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.Violation;
 import io.zab.testkit.predicate.Predicates;
 
 /**

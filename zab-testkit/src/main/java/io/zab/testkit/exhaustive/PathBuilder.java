@@ -1,6 +1,6 @@
 package io.zab.testkit.exhaustive;
 
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Violation;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.zab.testkit.exhaustive;
 
 import io.zab.protocol.PeerStatus;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.sim.Say;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.sim.Say;
 import java.util.List;
 
 /** Formats a list of choices as a trace, with the status of the affected peer after each. */

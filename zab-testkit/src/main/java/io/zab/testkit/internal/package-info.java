@@ -1,4 +1,7 @@
-/** The checks of an application's state machine that the test cluster and the simulator share. Internal. */
+/**
+ * Internal: the checks of an application's state machine that the test cluster and the simulator share. The subpackages are the
+ * simulator's engine.
+ */
 @NullMarked
 package io.zab.testkit.internal;
 

@@ -4,7 +4,7 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.message.Message;
 import io.zab.message.Promise;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S18: an accepted epoch is durable before it is reported, and a peer sends acks only in its accepted epoch. */
 final class AcceptedEpochDurableFirst extends Predicate {

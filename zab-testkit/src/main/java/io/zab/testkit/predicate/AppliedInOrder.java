@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S3 to S6: each state machine applies the committed history, from the start or a snapshot, without gaps or duplicates.

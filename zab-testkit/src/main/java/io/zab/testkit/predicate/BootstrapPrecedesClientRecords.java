@@ -2,9 +2,9 @@ package io.zab.testkit.predicate;
 
 import io.zab.message.Configuration;
 import io.zab.message.FormationId;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelEpoch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelEpoch;
+import io.zab.testkit.internal.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
 /**

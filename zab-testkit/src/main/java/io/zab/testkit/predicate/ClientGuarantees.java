@@ -2,7 +2,7 @@ package io.zab.testkit.predicate;
 
 import io.zab.Transaction;
 import io.zab.Zxid;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,8 +4,8 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.protocol.PeerStatus;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S19, S22: no peer reports a record as committed, or applies it, before a quorum holds it durably. */
 final class CommitNeedsAQuorum extends Predicate {

@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S12, S13: no peer removes a record committed in epoch e or earlier on behalf of the leader of e. */
 final class CommittedNeverRemoved extends Predicate {

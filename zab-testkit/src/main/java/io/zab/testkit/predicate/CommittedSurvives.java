@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S20: every quorum has a member that durably holds all committed records. Rolled-back directories are in no quorum.

@@ -3,8 +3,8 @@ package io.zab.testkit.predicate;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Message;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S17: acks, {@code AckEpoch} and {@code Pull} histories, and votes refer only to records that are durable at the

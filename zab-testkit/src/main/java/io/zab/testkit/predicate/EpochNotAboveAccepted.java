@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S11: a peer appends no record from an epoch above its accepted epoch. */
 final class EpochNotAboveAccepted extends Predicate {

@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.message.Batch;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
 /** S1: an appended batch has exactly the bytes that its leader created. */

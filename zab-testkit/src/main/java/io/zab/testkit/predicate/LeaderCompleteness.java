@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S21: an established leader holds all records committed in earlier epochs, even if it proposes only its epoch record.

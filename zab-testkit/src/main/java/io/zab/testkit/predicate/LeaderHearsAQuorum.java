@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.PeerId;
-import io.zab.testkit.model.Hearing;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.Hearing;
+import io.zab.testkit.internal.model.ModelPeer;
 import java.util.Set;
 
 /**

@@ -1,10 +1,10 @@
 package io.zab.testkit.predicate;
 
 import io.zab.message.Configuration;
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelEpoch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelEpoch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * B5, B6: only a voting member creates records, and only voting members count towards establishing a leader. A learner

@@ -2,11 +2,11 @@ package io.zab.testkit.predicate;
 
 import io.zab.Transaction;
 import io.zab.Zxid;
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
-import io.zab.testkit.model.ModelRead;
-import io.zab.testkit.model.NumberKey;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelRead;
+import io.zab.testkit.internal.model.NumberKey;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;

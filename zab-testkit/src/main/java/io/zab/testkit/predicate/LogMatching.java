@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.message.Batch;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
 /** S15: two logs that share a zxid are equal up to it. */

@@ -1,9 +1,9 @@
 package io.zab.testkit.predicate;
 
 import io.zab.Zxid;
-import io.zab.testkit.model.ModelPeer;
-import io.zab.testkit.model.ModelRead;
-import io.zab.testkit.model.NumberKey;
+import io.zab.testkit.internal.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelRead;
+import io.zab.testkit.internal.model.NumberKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelEpoch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelEpoch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S8, S19: an epoch has at most one established leader, which is established only after a quorum durably holds its

@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.message.Configuration;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S29, B7, M2: a new configuration follows a sealed one, so at most two are active. It changes either the directory of

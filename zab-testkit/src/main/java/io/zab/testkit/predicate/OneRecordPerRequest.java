@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.message.LogRecord;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

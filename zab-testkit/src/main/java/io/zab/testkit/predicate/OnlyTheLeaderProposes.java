@@ -3,8 +3,8 @@ package io.zab.testkit.predicate;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.message.Promise;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S2: a batch is created only by the leader of its epoch, which has accepted that epoch for itself. */
 final class OnlyTheLeaderProposes extends Predicate {

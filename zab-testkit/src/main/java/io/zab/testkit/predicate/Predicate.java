@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.Observer;
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.Observer;
+import io.zab.testkit.internal.model.Violation;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

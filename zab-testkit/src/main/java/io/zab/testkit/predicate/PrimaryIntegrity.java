@@ -1,9 +1,9 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.Model;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelEpoch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.Model;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelEpoch;
+import io.zab.testkit.internal.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
 /** S7: a leader that proposes in epoch e holds every record committed in an earlier epoch. */

@@ -1,6 +1,6 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * Flow control: the backlog for a slow disk, link, peer or state machine stays within the protocol's windows and

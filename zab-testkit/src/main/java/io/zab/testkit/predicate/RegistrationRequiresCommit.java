@@ -4,8 +4,8 @@ import io.zab.PeerId;
 import io.zab.message.Configuration;
 import io.zab.message.StorageId;
 import io.zab.protocol.PeerStatus;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * B5, B7: a configuration is sealed only after it is committed, and a peer reports being a voting member only if a

@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
 import io.zab.Role;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** G6: a peer starts to lead or follow only after all log operations of its previous role are durable. */
 final class RoleWaitsForTheLog extends Predicate {

@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelEpoch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelEpoch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S14: a follower never removes a record that its leader also holds. It would be missing until it is sent again. */
 final class SharedRecordsNeverRemoved extends Predicate {

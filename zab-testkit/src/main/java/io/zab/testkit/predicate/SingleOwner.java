@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.Role;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S30: a looking or stopped peer does not change its log. */
 final class SingleOwner extends Predicate {

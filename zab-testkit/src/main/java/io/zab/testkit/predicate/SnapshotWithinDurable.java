@@ -1,8 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.Zxid;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /**
  * S22: a published snapshot covers only records that are committed and locally durable, and never precedes the seal

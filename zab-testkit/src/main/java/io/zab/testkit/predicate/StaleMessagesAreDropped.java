@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
 import io.zab.message.Message;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** S31: a message from an earlier link or session is dropped without any other effect. */
 final class StaleMessagesAreDropped extends Predicate {

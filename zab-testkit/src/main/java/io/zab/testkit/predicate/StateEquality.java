@@ -2,9 +2,9 @@ package io.zab.testkit.predicate;
 
 import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelPeer;
-import io.zab.testkit.model.NumberKey;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelPeer;
+import io.zab.testkit.internal.model.NumberKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

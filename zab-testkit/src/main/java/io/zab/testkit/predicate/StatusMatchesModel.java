@@ -1,7 +1,7 @@
 package io.zab.testkit.predicate;
 
 import io.zab.protocol.PeerStatus;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 
 /** The last zxid, durable zxid and accepted epoch in a peer's status agree with the model. */
 final class StatusMatchesModel extends Predicate {

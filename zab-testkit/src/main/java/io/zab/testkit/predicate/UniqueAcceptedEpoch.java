@@ -2,7 +2,7 @@ package io.zab.testkit.predicate;
 
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelPeer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package io.zab.testkit.predicate;
 
 import io.zab.PeerId;
-import io.zab.testkit.model.ModelBatch;
-import io.zab.testkit.model.ModelChange;
-import io.zab.testkit.model.ModelEpoch;
-import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.internal.model.ModelBatch;
+import io.zab.testkit.internal.model.ModelChange;
+import io.zab.testkit.internal.model.ModelEpoch;
+import io.zab.testkit.internal.model.ModelPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 /**
  * Internal: the cluster invariants that the simulator checks. Not intended for applications.
  *
- * <p>Each invariant is a small class that observes the {@linkplain io.zab.testkit.model.Model model} and throws a
+ * <p>Each invariant is a small class that observes the {@linkplain io.zab.testkit.internal.model.Model model} and throws a
  * {@code Violation}. {@link io.zab.testkit.predicate.Predicates} lists all of them. The classes are not thread-safe.
  */
 @NullMarked

@@ -9,7 +9,7 @@ import io.zab.message.SnapshotHeader;
 import io.zab.message.SyncPlan;
 import io.zab.protocol.PeerStatus;
 import io.zab.storage.Store;
-import io.zab.testkit.model.Violation;
+import io.zab.testkit.internal.model.Violation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -80,13 +80,13 @@ final class CompareSpeed {
             URL[] urls =
                     Arrays.stream(classPath.split(":")).map(CompareSpeed::url).toArray(URL[]::new);
             ClassLoader classes = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
-            Class<?> plan = classes.loadClass("io.zab.testkit.run.Plan");
-            Class<?> world = classes.loadClass("io.zab.testkit.sim.Simulation");
-            Class<?> made = classes.loadClass("io.zab.testkit.run.Worlds");
+            Class<?> plan = classes.loadClass("io.zab.testkit.internal.run.Plan");
+            Class<?> world = classes.loadClass("io.zab.testkit.internal.sim.Simulation");
+            Class<?> made = classes.loadClass("io.zab.testkit.internal.run.Worlds");
             worlds = made.getField("OWN").get(null);
             planOf = plan.getMethod("of", long.class);
             make = made.getMethod("make", plan, PrintStream.class, int.class);
-            run = classes.loadClass("io.zab.testkit.run.Failure").getMethod("of", world, plan);
+            run = classes.loadClass("io.zab.testkit.internal.run.Failure").getMethod("of", world, plan);
             steps = world.getMethod("steps");
             now = world.getMethod("now");
             traceHash = world.getMethod("traceHash");

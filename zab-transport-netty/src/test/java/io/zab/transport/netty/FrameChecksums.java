@@ -1,7 +1,7 @@
 package io.zab.transport.netty;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.zab.testkit.fuzz.Checksums;
+import io.zab.testkit.internal.fuzz.Checksums;
 import io.zab.transport.netty.wire.Wire;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.zab.zookeeper.protocol;
 
 import io.zab.Zxid;
-import io.zab.testkit.fuzz.FuzzTarget;
-import io.zab.testkit.fuzz.Fuzzing;
+import io.zab.testkit.internal.fuzz.FuzzTarget;
+import io.zab.testkit.internal.fuzz.Fuzzing;
 import io.zab.zookeeper.internal.auth.Acl;
 import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;

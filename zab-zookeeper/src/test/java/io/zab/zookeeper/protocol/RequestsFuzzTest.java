@@ -3,8 +3,8 @@ package io.zab.zookeeper.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Zxid;
-import io.zab.testkit.fuzz.FuzzTarget;
-import io.zab.testkit.fuzz.Fuzzing;
+import io.zab.testkit.internal.fuzz.FuzzTarget;
+import io.zab.testkit.internal.fuzz.Fuzzing;
 import io.zab.zookeeper.ZkStatus;
 import io.zab.zookeeper.internal.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;

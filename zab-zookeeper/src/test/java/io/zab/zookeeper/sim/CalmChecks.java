@@ -1,6 +1,6 @@
 package io.zab.zookeeper.sim;
 
-import io.zab.testkit.sim.RunControl;
+import io.zab.testkit.internal.sim.RunControl;
 import io.zab.zookeeper.internal.state.State;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.zab.zookeeper.sim;
 
 import io.zab.PeerId;
-import io.zab.testkit.model.Violation;
-import io.zab.testkit.sim.Application;
-import io.zab.testkit.sim.Randoms;
-import io.zab.testkit.sim.RunControl;
-import io.zab.testkit.sim.Workload;
+import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.sim.Application;
+import io.zab.testkit.internal.sim.Randoms;
+import io.zab.testkit.internal.sim.RunControl;
+import io.zab.testkit.internal.sim.Workload;
 import io.zab.zookeeper.internal.auth.Credentials;
 import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.session.Timing;

@@ -1,10 +1,10 @@
 package io.zab.examples.tools.simulate;
 
-import io.zab.testkit.run.Failure;
-import io.zab.testkit.run.Plan;
-import io.zab.testkit.run.Shrinker;
-import io.zab.testkit.run.Shrunk;
-import io.zab.testkit.run.Worlds;
+import io.zab.testkit.internal.run.Failure;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.run.Shrinker;
+import io.zab.testkit.internal.run.Shrunk;
+import io.zab.testkit.internal.run.Worlds;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.zab.examples.tools.simulate;
 
 import io.zab.server.json.Json;
-import io.zab.testkit.run.Campaign;
-import io.zab.testkit.run.Lengths;
-import io.zab.testkit.run.Plan;
-import io.zab.testkit.run.Worlds;
-import io.zab.testkit.sim.Coverage;
-import io.zab.testkit.sim.HealTimes;
+import io.zab.testkit.internal.run.Campaign;
+import io.zab.testkit.internal.run.Lengths;
+import io.zab.testkit.internal.run.Plan;
+import io.zab.testkit.internal.run.Worlds;
+import io.zab.testkit.internal.sim.Coverage;
+import io.zab.testkit.internal.sim.HealTimes;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
