@@ -1,7 +1,7 @@
 package io.zab.testkit;
 
-import io.zab.testkit.copies.Mishandled;
 import io.zab.testkit.internal.model.Violation;
+import io.zab.testkit.internal.operator.Mishandled;
 import io.zab.testkit.internal.run.Campaign;
 import io.zab.testkit.internal.run.Failure;
 import io.zab.testkit.internal.run.Lengths;

@@ -18,7 +18,7 @@ class TestkitArchitectureTest {
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
 
     private static final String MODEL = "io.zab.testkit.internal.model";
-    private static final String PREDICATE = "io.zab.testkit.predicate";
+    private static final String PREDICATE = "io.zab.testkit.internal.invariant.cluster";
 
     private static final Set<String> REPORTED = Set.of("io.zab.protocol.PeerStatus", "io.zab.protocol.Outcome");
 

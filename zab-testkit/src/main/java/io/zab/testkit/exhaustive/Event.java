@@ -13,7 +13,7 @@ import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
-import io.zab.testkit.duty.ChangeOutcomes;
+import io.zab.testkit.internal.invariant.peer.ChangeOutcomes;
 import io.zab.testkit.internal.model.Model;
 import io.zab.testkit.internal.model.ModelPeer;
 import io.zab.testkit.internal.model.ModelRead;

@@ -1,8 +1,8 @@
 package io.zab.testkit.exhaustive;
 
+import io.zab.testkit.internal.invariant.cluster.Predicates;
 import io.zab.testkit.internal.model.Model;
 import io.zab.testkit.internal.model.Violation;
-import io.zab.testkit.predicate.Predicates;
 
 /**
  * Numbers the states of the model and its invariants. They are part of the cluster state, because later checks depend

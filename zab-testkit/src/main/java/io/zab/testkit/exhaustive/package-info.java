@@ -1,7 +1,7 @@
 /**
  * Internal: a bounded model checker for the production {@code Peer}. Not intended for applications.
  *
- * <p>It takes every enabled choice, visits each state once, and checks the {@linkplain io.zab.testkit.predicate cluster
+ * <p>It takes every enabled choice, visits each state once, and checks the {@linkplain io.zab.testkit.internal.invariant.cluster cluster
  * invariants} after every step. The entry points are {@link io.zab.testkit.exhaustive.Exploration} and
  * {@link io.zab.testkit.exhaustive.LinkGraphs}.
  *

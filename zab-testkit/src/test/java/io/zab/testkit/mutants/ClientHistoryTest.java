@@ -18,7 +18,7 @@ class ClientHistoryTest {
     private static final Path ROOT = Path.of("..");
     private static final String WITHOUT_INVARIANTS = """
 
-            @ zab-testkit/src/main/java/io/zab/testkit/predicate/Predicates.java
+            @ zab-testkit/src/main/java/io/zab/testkit/internal/invariant/cluster/Predicates.java
               public static List<Predicate> all() {
             - return List.of(
             + return true ? List.of() : List.of(

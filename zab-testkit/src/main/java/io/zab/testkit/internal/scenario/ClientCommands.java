@@ -3,10 +3,10 @@ package io.zab.testkit.internal.scenario;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.protocol.ChangeOutcome;
-import io.zab.testkit.duty.WatchedPeer;
+import io.zab.testkit.internal.invariant.cluster.Predicates;
+import io.zab.testkit.internal.invariant.peer.WatchedPeer;
 import io.zab.testkit.internal.model.ModelChange;
 import io.zab.testkit.internal.sim.SimProcess;
-import io.zab.testkit.predicate.Predicates;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,7 @@
 package io.zab.testkit.internal.sim;
 
 import io.zab.protocol.PeerSettings;
-import io.zab.testkit.duty.WatchedPeer;
+import io.zab.testkit.internal.invariant.peer.WatchedPeer;
 import io.zab.testkit.internal.model.Model;
 import io.zab.transport.Hello;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.zab.testkit.internal.sim;
 
 import io.zab.FailoverStep;
-import io.zab.testkit.predicate.Predicates;
+import io.zab.testkit.internal.invariant.cluster.Predicates;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;

@@ -5,7 +5,7 @@ import io.zab.Role;
 import io.zab.Zxid;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
-import io.zab.testkit.predicate.Predicates;
+import io.zab.testkit.internal.invariant.cluster.Predicates;
 import io.zab.testkit.sim.Fault;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

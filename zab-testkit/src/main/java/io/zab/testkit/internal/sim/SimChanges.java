@@ -3,7 +3,7 @@ package io.zab.testkit.internal.sim;
 import io.zab.PeerId;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
-import io.zab.testkit.duty.ChangeOutcomes;
+import io.zab.testkit.internal.invariant.peer.ChangeOutcomes;
 import io.zab.testkit.internal.model.ModelChange;
 import io.zab.testkit.internal.model.Violation;
 import java.util.ArrayList;

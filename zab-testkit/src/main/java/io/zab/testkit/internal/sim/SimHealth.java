@@ -2,7 +2,7 @@ package io.zab.testkit.internal.sim;
 
 import io.zab.concurrent.StallClock;
 import io.zab.protocol.PeerSettings;
-import io.zab.testkit.duty.WatchedPeer;
+import io.zab.testkit.internal.invariant.peer.WatchedPeer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

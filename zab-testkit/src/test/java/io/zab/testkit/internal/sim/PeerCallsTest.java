@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.zab.protocol.peer.Peer;
-import io.zab.testkit.duty.WatchedPeer;
+import io.zab.testkit.internal.invariant.peer.WatchedPeer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
