@@ -26,7 +26,7 @@ seeded_test() {
 timed='--seeds={seed}..9999999999999 --minutes={minutes}'
 parallel="$timed --threads=$(getconf _NPROCESSORS_ONLN) --failures=100"
 silent=-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider
-protocol="$silent io.zab.testkit.Simulate"
+protocol="$silent io.zab.testkit.internal.cli.Simulate"
 recipes="$silent io.zab.recipes.sim.RecipeCampaign"
 
 # Those that start or end slowly come first, so that the others can make up for them.

@@ -6,11 +6,7 @@
  *   <li>{@link io.zab.testkit.Simulation} runs your state machine on a simulated cluster with injected faults.
  *   <li>{@link io.zab.testkit.history} records client operations and checks them for linearizability.
  *   <li>{@link io.zab.testkit.transport} has conformance tests for custom transports.
- *   <li>{@link io.zab.testkit.Simulate} and {@link io.zab.testkit.Exhaust} test zab itself from the command line.
  * </ul>
- *
- * <p>The other subpackages are the internal simulation engine. Applications need only {@code io.zab.testkit.sim.Fault}
- * from them.
  */
 @NullMarked
 package io.zab.testkit;

@@ -100,7 +100,8 @@ sealed interface Check {
                     return new Seeds(new TestSources(root).moduleOf(simulator), simulator, others, from, to, catches);
                 }
             }
-            return new Seeds(root.resolve("zab-testkit"), "io.zab.testkit.Simulate", options, from, to, catches);
+            return new Seeds(
+                    root.resolve("zab-testkit"), "io.zab.testkit.internal.cli.Simulate", options, from, to, catches);
         }
 
         /** Threaded runs need Logback, and turn its output off themselves. */

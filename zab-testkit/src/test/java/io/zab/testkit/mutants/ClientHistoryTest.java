@@ -37,7 +37,7 @@ class ClientHistoryTest {
         List<String> simulate = List.of(
                 "-cp",
                 classes,
-                "io.zab.testkit.Simulate",
+                "io.zab.testkit.internal.cli.Simulate",
                 "--threads=1",
                 "--seeds=1..400",
                 "--lines=0",

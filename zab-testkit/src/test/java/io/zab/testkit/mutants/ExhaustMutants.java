@@ -53,7 +53,7 @@ final class ExhaustMutants {
     private static String find(String classes, Path root, List<String> bounds)
             throws IOException, InterruptedException {
         List<String> arguments =
-                new ArrayList<>(List.of("-Xmx3g", "-cp", classes, "io.zab.testkit.Exhaust", "--first"));
+                new ArrayList<>(List.of("-Xmx3g", "-cp", classes, "io.zab.testkit.internal.cli.Exhaust", "--first"));
         arguments.addAll(bounds);
         String[] seen = {"", "no | - | - | -"};
         Jvm.End end = new Jvm(root, arguments)

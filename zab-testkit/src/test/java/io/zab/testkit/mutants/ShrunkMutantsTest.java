@@ -89,7 +89,8 @@ class ShrunkMutantsTest {
     }
 
     private static List<String> simulate(String classes, String... options) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("-cp", classes, "io.zab.testkit.Simulate", "--threads=1"));
+        List<String> arguments =
+                new ArrayList<>(List.of("-cp", classes, "io.zab.testkit.internal.cli.Simulate", "--threads=1"));
         arguments.addAll(List.of(options));
         List<String> lines = new ArrayList<>();
         new Jvm(Path.of("."), arguments)

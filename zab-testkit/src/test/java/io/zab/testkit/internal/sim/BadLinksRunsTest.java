@@ -3,8 +3,8 @@ package io.zab.testkit.internal.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.protocol.Mark;
-import io.zab.testkit.Simulate;
 import io.zab.testkit.TestSize;
+import io.zab.testkit.internal.cli.Simulate;
 import io.zab.testkit.internal.run.Failure;
 import io.zab.testkit.internal.run.Plan;
 import io.zab.testkit.internal.run.Worlds;

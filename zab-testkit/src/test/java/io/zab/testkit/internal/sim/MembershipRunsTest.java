@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.message.StorageId;
 import io.zab.protocol.Effects;
-import io.zab.testkit.Simulate;
 import io.zab.testkit.TestSize;
+import io.zab.testkit.internal.cli.Simulate;
 import io.zab.testkit.internal.run.Failure;
 import io.zab.testkit.internal.run.Plan;
 import io.zab.testkit.internal.run.Worlds;

@@ -1,4 +1,4 @@
-package io.zab.testkit;
+package io.zab.testkit.internal.cli;
 
 import io.zab.testkit.exhaustive.Exploration;
 import io.zab.testkit.exhaustive.LinkGraphs;

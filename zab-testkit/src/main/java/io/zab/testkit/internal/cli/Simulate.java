@@ -1,4 +1,4 @@
-package io.zab.testkit;
+package io.zab.testkit.internal.cli;
 
 import io.zab.testkit.internal.model.Violation;
 import io.zab.testkit.internal.operator.Mishandled;

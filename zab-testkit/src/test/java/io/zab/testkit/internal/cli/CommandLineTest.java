@@ -1,4 +1,4 @@
-package io.zab.testkit;
+package io.zab.testkit.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
