@@ -1,4 +1,4 @@
-/** Internal: the commands that test zab itself. */
+/** Internal: the command that tests zab itself with the simulator. */
 @NullMarked
 package io.zab.testkit.internal.cli;
 
