@@ -11,6 +11,7 @@ import io.zab.testkit.internal.run.Shrinker;
 import io.zab.testkit.internal.run.Shrunk;
 import io.zab.testkit.internal.run.Worlds;
 import io.zab.testkit.internal.sim.Options;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
@@ -169,7 +170,7 @@ public final class Simulation<M extends StateMachine> {
         Plan plan = Plan.parse(settings.plan(0).words() + " " + words);
         AtomicLong transactions = new AtomicLong();
         try (Runs worlds = new Runs(settings, transactions::incrementAndGet)) {
-            io.zab.testkit.internal.sim.Simulation world = worlds.make(plan, settings.trace(), 1);
+            SimCluster world = worlds.make(plan, settings.trace(), 1);
             Failure failure = Failure.of(world, plan);
             if (failure != null) {
                 throw toFailure(new Shrunk(failure, failure, 1, 0), worlds);
@@ -208,12 +209,12 @@ public final class Simulation<M extends StateMachine> {
         }
 
         @Override
-        public io.zab.testkit.internal.sim.Simulation make(Plan plan, @Nullable PrintStream trace, int kept) {
+        public SimCluster make(Plan plan, @Nullable PrintStream trace, int kept) {
             close();
             MachineWorkload<?> workload = settings.workload(transactions);
             current.put(Thread.currentThread(), workload);
             Options options = new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), settings.setup());
-            return new io.zab.testkit.internal.sim.Simulation(options, workload, trace, kept);
+            return new SimCluster(options, workload, trace, kept);
         }
 
         /** Ends the calling thread's run. */

@@ -13,7 +13,7 @@ import io.zab.testkit.internal.run.Worlds;
 import io.zab.testkit.internal.sim.Application;
 import io.zab.testkit.internal.sim.Options;
 import io.zab.testkit.internal.sim.Setup;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import io.zab.testkit.internal.sim.Workload;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -65,7 +65,7 @@ class SimulateCommandTest {
         }
     }
 
-    private static final Worlds BROKEN = (plan, trace, kept) -> new Simulation(
+    private static final Worlds BROKEN = (plan, trace, kept) -> new SimCluster(
             new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DRAWN),
             new Workload() {
                 @Override

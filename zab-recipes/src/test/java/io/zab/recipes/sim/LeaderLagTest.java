@@ -4,7 +4,7 @@ import static io.zab.recipes.sim.LoadRun.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -81,7 +81,7 @@ class LeaderLagTest {
         };
 
         LoadRun run = new LoadRun(seed, given.voters(), given.toString(), 17, load);
-        new Simulation(run.options(), run, null, 1).run(Long.MAX_VALUE);
+        new SimCluster(run.options(), run, null, 1).run(Long.MAX_VALUE);
 
         assertThat(checked).hasSize(1);
     }

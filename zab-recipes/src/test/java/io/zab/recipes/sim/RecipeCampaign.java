@@ -6,7 +6,7 @@ import io.zab.testkit.internal.run.Plan;
 import io.zab.testkit.internal.sim.Options;
 import io.zab.testkit.internal.sim.Reduction;
 import io.zab.testkit.internal.sim.Setup;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import io.zab.testkit.sim.Fault;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class RecipeCampaign {
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
-    private final Map<Simulation, RecipeRun> running = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<SimCluster, RecipeRun> running = Collections.synchronizedMap(new WeakHashMap<>());
     private int leases = 12;
     private boolean membership;
     private boolean upgrade;
@@ -134,12 +134,12 @@ public final class RecipeCampaign {
         return total.failures() == 0 ? 0 : 1;
     }
 
-    Simulation simulation(Plan plan, PrintStream trace, int kept) {
+    SimCluster simulation(Plan plan, PrintStream trace, int kept) {
         if (!loads.isEmpty()) {
             LoadRun run = new LoadRun(plan.seed(), loadOf(plan));
             Options options =
                     loadOf(plan) == LoadKind.CUT_FOLLOWER ? run.options().withGradedLinks() : run.options();
-            return new Simulation(options, run, trace, kept);
+            return new SimCluster(options, run, trace, kept);
         }
         Set<Fault> faults = plan.seed() % 2 == 0 ? null : SURVIVABLE;
         Setup setup = new Setup(RecipeRun.PAYLOAD_BYTES, 0, faults, true, plan.seed() % 7 == 0);
@@ -164,7 +164,7 @@ public final class RecipeCampaign {
         if (upgrade) {
             recipes.upgradeDuringTheFaults();
         }
-        Simulation simulation = new Simulation(options, recipes, trace, kept);
+        SimCluster simulation = new SimCluster(options, recipes, trace, kept);
         running.put(simulation, recipes);
         return simulation;
     }
@@ -173,7 +173,7 @@ public final class RecipeCampaign {
         return loads.get(Math.floorMod(plan.seed(), loads.size()));
     }
 
-    private void onEnd(Plan plan, Simulation simulation, Failure failure) {
+    private void onEnd(Plan plan, SimCluster simulation, Failure failure) {
         if (loads.isEmpty()) {
             running.remove(simulation).counts().forEach((activity, count) -> counts.merge(activity, count, Long::sum));
         }

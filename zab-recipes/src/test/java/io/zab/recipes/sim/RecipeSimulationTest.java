@@ -3,7 +3,7 @@ package io.zab.recipes.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.testkit.internal.run.Plan;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -117,7 +117,7 @@ class RecipeSimulationTest {
     @Test
     void replayLineRepeatsTheRun() throws InterruptedException {
         Plan plan = Plan.of(5).peers(2);
-        Simulation original = campaign.simulation(plan, null, 1);
+        SimCluster original = campaign.simulation(plan, null, 1);
         original.run(plan.until());
 
         String[] options =

@@ -81,7 +81,7 @@ final class CompareSpeed {
                     Arrays.stream(classPath.split(":")).map(CompareSpeed::url).toArray(URL[]::new);
             ClassLoader classes = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
             Class<?> plan = classes.loadClass("io.zab.testkit.internal.run.Plan");
-            Class<?> world = classes.loadClass("io.zab.testkit.internal.sim.Simulation");
+            Class<?> world = classes.loadClass("io.zab.testkit.internal.sim.SimCluster");
             Class<?> made = classes.loadClass("io.zab.testkit.internal.run.Worlds");
             worlds = made.getField("OWN").get(null);
             planOf = plan.getMethod("of", long.class);

@@ -6,7 +6,7 @@ import io.zab.testkit.internal.run.Plan;
 import io.zab.testkit.internal.sim.Options;
 import io.zab.testkit.internal.sim.Reduction;
 import io.zab.testkit.internal.sim.Setup;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import io.zab.testkit.sim.Fault;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class ZkCampaign {
     final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
 
     private final PrintStream out;
-    private final Map<Simulation, ZkRun> running = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<SimCluster, ZkRun> running = Collections.synchronizedMap(new WeakHashMap<>());
     private int lines = 60;
     private int tracesLeft = 3;
 
@@ -85,7 +85,7 @@ public final class ZkCampaign {
         return total.failures() == 0 ? 0 : 1;
     }
 
-    private Simulation simulation(Plan plan, PrintStream trace, int kept) {
+    private SimCluster simulation(Plan plan, PrintStream trace, int kept) {
         long seed = plan.seed();
         Setup setup = new Setup(ZkRun.PAYLOAD_BYTES, 0, seed % 2 == 0 ? null : SURVIVABLE, true, true);
         Reduction load = plan.reduction().load(0, 0);
@@ -94,12 +94,12 @@ public final class ZkCampaign {
                 ? Options.withMembership(seed, peers, plan.steps(), load, setup)
                 : new Options(seed, peers, plan.steps(), load, setup);
         ZkRun run = new ZkRun(seed);
-        Simulation simulation = new Simulation(options, run, trace, Math.max(kept, lines));
+        SimCluster simulation = new SimCluster(options, run, trace, Math.max(kept, lines));
         running.put(simulation, run);
         return simulation;
     }
 
-    private void onEnd(Plan plan, Simulation simulation, Failure failure) {
+    private void onEnd(Plan plan, SimCluster simulation, Failure failure) {
         running.remove(simulation).counts.forEach((activity, count) -> counts.merge(activity, count, Long::sum));
         if (failure != null) {
             if (tracesLeft-- > 0) {

@@ -10,7 +10,7 @@ import io.zab.testkit.internal.run.Shrinker;
 import io.zab.testkit.internal.run.Worlds;
 import io.zab.testkit.internal.sim.Coverage;
 import io.zab.testkit.internal.sim.HealTimes;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -236,7 +236,7 @@ public final class Simulate {
     }
 
     private int runOne() {
-        Simulation simulation = worlds().make(plan, trace ? out : null, 1024);
+        SimCluster simulation = worlds().make(plan, trace ? out : null, 1024);
         Failure failure = Failure.of(simulation, plan);
         if (failure != null) {
             report(failure, simulation, trace ? 0 : lines);
@@ -251,7 +251,7 @@ public final class Simulate {
         return 0;
     }
 
-    private void report(Failure failure, Simulation simulation, int count) {
+    private void report(Failure failure, SimCluster simulation, int count) {
         if (shrinking != null) {
             out.print(Shrinker.shrink(worlds(), failure, shrinking).told(worlds(), this::replayHere));
         } else {

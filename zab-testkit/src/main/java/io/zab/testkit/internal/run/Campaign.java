@@ -1,6 +1,6 @@
 package io.zab.testkit.internal.run;
 
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class Campaign {
          *
          * @param failure null if the run passed
          */
-        void ended(Plan plan, Simulation world, @Nullable Failure failure);
+        void ended(Plan plan, SimCluster world, @Nullable Failure failure);
     }
 
     /**
@@ -168,7 +168,7 @@ public final class Campaign {
 
     private void one(Plan one) {
         long begins = CPU.getCurrentThreadCpuTime();
-        Simulation world = worlds.make(one, null, Failure.KEPT);
+        SimCluster world = worlds.make(one, null, Failure.KEPT);
         long made = CPU.getCurrentThreadCpuTime();
         Failure failure = Failure.of(world, one);
         setUpNanos.addAndGet(made - begins);

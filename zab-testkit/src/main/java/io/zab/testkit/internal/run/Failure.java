@@ -3,7 +3,7 @@ package io.zab.testkit.internal.run;
 import io.zab.testkit.internal.model.Violation;
 import io.zab.testkit.internal.sim.Decision;
 import io.zab.testkit.internal.sim.Reduction;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -32,7 +32,7 @@ public record Failure(
     }
 
     /** Runs a plan in a simulation created for it. Returns null if it passes. */
-    public static @Nullable Failure of(Simulation world, Plan plan) {
+    public static @Nullable Failure of(SimCluster world, Plan plan) {
         try {
             world.run(plan.until());
             return null;
@@ -89,7 +89,7 @@ public record Failure(
      * important earlier ones.
      */
     public String story(Worlds worlds, int lines) {
-        Simulation world = worlds.make(exactly(), null, 1 << 18);
+        SimCluster world = worlds.make(exactly(), null, 1 << 18);
         of(world, exactly());
         return world.condensedTrace(lines);
     }

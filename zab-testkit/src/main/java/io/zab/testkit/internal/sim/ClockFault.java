@@ -6,11 +6,11 @@ import java.util.random.RandomGenerator;
 final class ClockFault {
     private static final int[] PERMILLE = {500, 600, 750, 900, 1100, 1333, 1666, 2000};
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final FaultTargets targets;
     private final RandomGenerator random;
 
-    ClockFault(Simulation simulation, FaultTargets targets, RandomGenerator random) {
+    ClockFault(SimCluster simulation, FaultTargets targets, RandomGenerator random) {
         this.simulation = simulation;
         this.targets = targets;
         this.random = random;

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * time, and a quorum of directories always stays intact.
  */
 final class CorruptionFault {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final FaultTargets targets;
     private final RandomGenerator random;
     private final CorruptionTrials trials;
 
-    CorruptionFault(Simulation simulation, Options options, FaultTargets targets, RandomGenerator random) {
+    CorruptionFault(SimCluster simulation, Options options, FaultTargets targets, RandomGenerator random) {
         this.simulation = simulation;
         this.targets = targets;
         this.random = random;

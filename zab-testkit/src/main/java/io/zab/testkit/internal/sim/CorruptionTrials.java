@@ -24,11 +24,11 @@ final class CorruptionTrials {
     private static final int EACH_TIME = 4;
     private static final int PIECE = 1 << 16;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private int times;
 
-    CorruptionTrials(Simulation simulation, Options options) {
+    CorruptionTrials(SimCluster simulation, Options options) {
         this.simulation = simulation;
         this.options = options;
     }

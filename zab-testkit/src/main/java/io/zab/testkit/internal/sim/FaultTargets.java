@@ -5,11 +5,11 @@ import java.util.random.RandomGenerator;
 
 /** Chooses the target and duration of a fault. */
 final class FaultTargets {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final RandomGenerator random;
 
-    FaultTargets(Simulation simulation, Options options, RandomGenerator random) {
+    FaultTargets(SimCluster simulation, Options options, RandomGenerator random) {
         this.simulation = simulation;
         this.options = options;
         this.random = random;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * source, so a {@link Reduction} can omit it without changing the others.
  */
 final class Faults implements FaultScheduler {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final SplittableRandom times;
     private final DecisionRandom decisionRandom;
@@ -30,7 +30,7 @@ final class Faults implements FaultScheduler {
     private long quietUntil;
     private long onlyTargetedUntil;
 
-    Faults(Simulation simulation, Options options) {
+    Faults(SimCluster simulation, Options options) {
         this.simulation = simulation;
         this.options = options;
         this.times = Randoms.of(options.seed, "fault times");

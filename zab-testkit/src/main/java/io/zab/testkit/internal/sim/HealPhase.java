@@ -7,14 +7,14 @@ import java.util.SplittableRandom;
 final class HealPhase {
     private static final long FOR_EVER = 1L << 60;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final HealthyQuorum healthyQuorum;
     private final SplittableRandom random;
     private boolean outsideIsUp;
     private boolean outsideIsDown;
 
-    HealPhase(Simulation simulation, Options options, HealthyQuorum healthyQuorum, SplittableRandom random) {
+    HealPhase(SimCluster simulation, Options options, HealthyQuorum healthyQuorum, SplittableRandom random) {
         this.simulation = simulation;
         this.options = options;
         this.healthyQuorum = healthyQuorum;

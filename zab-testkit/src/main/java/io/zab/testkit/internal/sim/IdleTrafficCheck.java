@@ -4,7 +4,7 @@ import io.zab.testkit.internal.model.Violation;
 
 /** Checks L7: without requests, the peers of the healthy quorum exchange little more than heartbeats. */
 final class IdleTrafficCheck {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final HealthyQuorum healthyQuorum;
     private final long begun;
@@ -12,7 +12,7 @@ final class IdleTrafficCheck {
     private final long committed;
 
     /** Starts counting now. */
-    IdleTrafficCheck(Simulation simulation, Options options, HealthyQuorum healthyQuorum) {
+    IdleTrafficCheck(SimCluster simulation, Options options, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
         this.healthyQuorum = healthyQuorum;

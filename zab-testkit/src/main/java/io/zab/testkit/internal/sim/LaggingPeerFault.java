@@ -17,11 +17,11 @@ final class LaggingPeerFault {
     /** Enough steps for the other peers to write a few snapshots. */
     private static final int STEPS = 3000;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final List<Integer> peers = new ArrayList<>();
 
-    LaggingPeerFault(Simulation simulation, Options options, Model model) {
+    LaggingPeerFault(SimCluster simulation, Options options, Model model) {
         this.simulation = simulation;
         this.options = options;
         boolean possible = options.snapshotNanos() > 0

@@ -68,7 +68,7 @@ final class LastingLinkFault {
 
     private static final int CHANGES_MAX = 8;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final @Nullable Operator operator;
     private final QuorumView view;
@@ -81,7 +81,7 @@ final class LastingLinkFault {
     /** The node whose links are all faulty, or 0. */
     private int unhealthy;
 
-    LastingLinkFault(Simulation simulation, Options options, @Nullable Operator operator) {
+    LastingLinkFault(SimCluster simulation, Options options, @Nullable Operator operator) {
         this.simulation = simulation;
         this.options = options;
         this.operator = operator;

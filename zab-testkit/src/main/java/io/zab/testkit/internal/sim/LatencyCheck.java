@@ -11,11 +11,11 @@ final class LatencyCheck {
     /** The maximum extra delay of a message, in quarters of the jitter. */
     private static final int QUARTERS_MAX = 7;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final QuorumView state;
 
-    LatencyCheck(Simulation simulation, Options options, QuorumView state) {
+    LatencyCheck(SimCluster simulation, Options options, QuorumView state) {
         this.simulation = simulation;
         this.options = options;
         this.state = state;

@@ -32,7 +32,7 @@ final class Liveness {
     /** The number of leader changes tolerated because of peers outside the healthy quorum. */
     private static final int CHANGES = 20;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Load load;
     private final HealthyQuorum healthyQuorum;
@@ -46,7 +46,7 @@ final class Liveness {
     private long idleAfter = -1;
     private boolean wasLed;
 
-    Liveness(Simulation simulation, Options options, Model model, Load load, HealthyQuorum healthyQuorum) {
+    Liveness(SimCluster simulation, Options options, Model model, Load load, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
         this.load = load;

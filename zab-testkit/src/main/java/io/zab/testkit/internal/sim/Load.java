@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /** Generates bursts of requests with deadlines at each peer, and starts the {@link ReadLoad}. */
 final class Load {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final SplittableRandom random;
     private final Workload workload;
@@ -16,7 +16,7 @@ final class Load {
     private int submitted;
     private boolean on = true;
 
-    Load(Simulation simulation, Options options, Workload workload) {
+    Load(SimCluster simulation, Options options, Workload workload) {
         this.workload = workload;
         this.simulation = simulation;
         this.options = options;

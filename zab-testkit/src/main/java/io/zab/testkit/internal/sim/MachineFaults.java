@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 
 /** Injects faults into a machine's process, power supply, clock and disk. */
 final class MachineFaults {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final FaultTargets targets;
     private final RandomGenerator random;
@@ -17,7 +17,7 @@ final class MachineFaults {
     private final ClockFault clock;
 
     MachineFaults(
-            Simulation simulation,
+            SimCluster simulation,
             Options options,
             FaultTargets targets,
             RandomGenerator random,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The machines of a cluster. Each has a disk and a clock, and runs one process at a time. */
 final class Machines {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Model model;
     private final SplittableRandom random;
@@ -29,7 +29,7 @@ final class Machines {
     private final CrashTrials trials;
     private final StartTrials starts;
     private final Deployment deployment;
-    private final @Nullable Databases databases;
+    private final @Nullable SimDatabases databases;
 
     /** Work deferred by a pause or a stall. */
     private record Parked(SimProcess process, Environment.Work work, Runnable action) {}
@@ -58,7 +58,7 @@ final class Machines {
     }
 
     /** @param random the source of delays */
-    Machines(Simulation simulation, Options options, Model model, SplittableRandom random) {
+    Machines(SimCluster simulation, Options options, Model model, SplittableRandom random) {
         this.simulation = simulation;
         this.options = options;
         this.model = model;
@@ -68,7 +68,7 @@ final class Machines {
         this.trials = new CrashTrials(options, model);
         this.starts = new StartTrials(options);
         this.deployment = new Deployment(options, model);
-        this.databases = options.databases ? new Databases(simulation, options) : null;
+        this.databases = options.databases ? new SimDatabases(simulation, options) : null;
         SplittableRandom clocks = Randoms.of(options.seed, "clocks");
         for (int id = 1; id <= options.peers; id++) {
             int usual = 1000 + (options.clockDrift == 0 ? 0 : clocks.nextInt(-options.clockDrift, options.clockDrift));

@@ -8,14 +8,14 @@ import java.util.random.RandomGenerator;
 
 /** Injects network faults. A blocked link stays blocked until it is healed. */
 final class NetworkFaults {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final FaultTargets targets;
     private final RandomGenerator random;
     private final FaultScheduler scheduler;
 
     NetworkFaults(
-            Simulation simulation,
+            SimCluster simulation,
             Options options,
             FaultTargets targets,
             RandomGenerator random,

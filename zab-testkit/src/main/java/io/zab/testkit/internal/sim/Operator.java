@@ -17,7 +17,7 @@ final class Operator {
     /** The time that a healed cluster has for one voter change, in follower timeouts. */
     private static final int CHANGE_TIMEOUTS = 30;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Layout layout;
     private final Faults faults;
@@ -31,7 +31,7 @@ final class Operator {
     private int actions;
     private boolean restartedAll;
 
-    Operator(Simulation simulation, Options options, Faults faults) {
+    Operator(SimCluster simulation, Options options, Faults faults) {
         this.simulation = simulation;
         this.options = options;
         this.layout = options.layout;

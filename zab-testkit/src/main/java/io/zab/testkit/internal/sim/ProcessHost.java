@@ -21,13 +21,13 @@ public final class ProcessHost {
     /** About 13 days, which no run reaches. */
     private static final long WAIT_MAX_NANOS = 1L << 50;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final SimProcess process;
     private final ProcessClient client;
     private long ledEpoch;
     private long lastRoundAt;
 
-    ProcessHost(Simulation simulation, SimProcess process, ProcessClient client) {
+    ProcessHost(SimCluster simulation, SimProcess process, ProcessClient client) {
         this.simulation = simulation;
         this.process = process;
         this.client = client;

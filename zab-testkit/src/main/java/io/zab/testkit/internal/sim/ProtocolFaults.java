@@ -7,12 +7,12 @@ import java.util.random.RandomGenerator;
 
 /** Injects leadership transfers, graceful shutdowns, request bursts and wrong election results. */
 final class ProtocolFaults {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final FaultTargets targets;
     private final RandomGenerator random;
 
-    ProtocolFaults(Simulation simulation, Options options, FaultTargets targets, RandomGenerator random) {
+    ProtocolFaults(SimCluster simulation, Options options, FaultTargets targets, RandomGenerator random) {
         this.simulation = simulation;
         this.options = options;
         this.targets = targets;

@@ -29,7 +29,7 @@ final class QuorumLossFault {
     private static final int TRIES = 50;
     private static final long FIXED_NANOS = 1_500_000_000L;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Model model;
     private final SplittableRandom random;
@@ -38,7 +38,7 @@ final class QuorumLossFault {
     private final TreeSet<Integer> corrupted = new TreeSet<>();
     private boolean dataIsSeen;
 
-    QuorumLossFault(Simulation simulation, Options options, Model model) {
+    QuorumLossFault(SimCluster simulation, Options options, Model model) {
         this.simulation = simulation;
         this.options = options;
         this.model = model;

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Inspects the peers of the healthy quorum for the liveness checks, and describes what each is waiting for. */
 final class QuorumView {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Model model;
     private final HealthyQuorum healthyQuorum;
 
-    QuorumView(Simulation simulation, Options options, Model model, HealthyQuorum healthyQuorum) {
+    QuorumView(SimCluster simulation, Options options, Model model, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
         this.model = model;

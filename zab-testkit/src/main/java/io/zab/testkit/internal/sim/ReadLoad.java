@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * linearizable, requires the client's last zxid, or accepts any state.
  */
 final class ReadLoad {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final SplittableRandom random;
     private final Zxid[] seen = new Zxid[Predicates.CLIENTS];
     private int begun;
     private boolean on = true;
 
-    ReadLoad(Simulation simulation, Options options) {
+    ReadLoad(SimCluster simulation, Options options) {
         this.simulation = simulation;
         this.options = options;
         this.random = Randoms.of(options.seed, "reads");

@@ -45,7 +45,7 @@ final class RollbackFault {
      */
     private record Image(SimDisk disk, StorageId storage, Promise promise, Zxid last) {}
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final FaultTargets targets;
     private final RandomGenerator random;
@@ -57,7 +57,7 @@ final class RollbackFault {
     private final @Nullable Copy[] made;
 
     RollbackFault(
-            Simulation simulation,
+            SimCluster simulation,
             Options options,
             FaultTargets targets,
             RandomGenerator random,

@@ -7,11 +7,11 @@ import io.zab.testkit.sim.Fault;
 
 /** What a {@link Workload} may see and do outside the simulated processes. Times are virtual nanoseconds. */
 public final class RunControl {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Faults faults;
 
-    RunControl(Simulation simulation, Options options, Faults faults) {
+    RunControl(SimCluster simulation, Options options, Faults faults) {
         this.simulation = simulation;
         this.options = options;
         this.faults = faults;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * fault causes end when the faults do, because a healed cluster must keep its leader.
  */
 final class SimHealth {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final StallClock stall;
     private final boolean outOfServiceWhileSlow;
     private final boolean rowsDifferUnderFaults;
@@ -21,7 +21,7 @@ final class SimHealth {
     private boolean outOfService;
     private boolean hadReasonToGiveWay;
 
-    SimHealth(Simulation simulation, PeerSettings.Timings timings, boolean hasDatabase, RandomGenerator random) {
+    SimHealth(SimCluster simulation, PeerSettings.Timings timings, boolean hasDatabase, RandomGenerator random) {
         this.simulation = simulation;
         this.stall = new StallClock(
                 timings.applyStall().toNanos(), timings.heartbeat().toNanos());

@@ -25,7 +25,7 @@ final class SimMounts {
     /** A view of both state machines, and the snapshot format that it has. */
     record View(int format, Snapshot bytes) {}
 
-    private final Databases.Mode mode;
+    private final SimDatabases.Mode mode;
     private final ModelDatabase database;
     private final @Nullable DatabaseControl control;
     private final Map<Zxid, Long> expected;
@@ -39,7 +39,7 @@ final class SimMounts {
     private Zxid resumedAt = Zxid.NONE;
 
     SimMounts(
-            Databases.Mode mode,
+            SimDatabases.Mode mode,
             ModelDatabase database,
             Map<Zxid, Long> expected,
             Coverage coverage,
@@ -47,7 +47,7 @@ final class SimMounts {
             long exportNanos) {
         this.mode = mode;
         this.database = database;
-        this.control = mode == Databases.Mode.HEAP ? null : new DatabaseControl(database);
+        this.control = mode == SimDatabases.Mode.HEAP ? null : new DatabaseControl(database);
         this.expected = expected;
         this.coverage = coverage;
         this.keptLogBytes = keptLogBytes;
@@ -64,7 +64,7 @@ final class SimMounts {
             resumedAt = control.resume(checkpoint.folder(), base.place(), recovered.range())
                     .zxid();
             coverage.hit(control.isAhead() ? DatabaseEvent.RESUMED_AHEAD : DatabaseEvent.RESUMED_AT_THE_CHECKPOINT);
-            if (mode == Databases.Mode.FULL_SNAPSHOTS) {
+            if (mode == SimDatabases.Mode.FULL_SNAPSHOTS) {
                 coverage.hit(DatabaseEvent.MOVED_BACK);
             }
         } else if (base != null) {
@@ -123,7 +123,7 @@ final class SimMounts {
     }
 
     boolean owesCheckpoint() {
-        return control != null && mode == Databases.Mode.CHECKPOINTS && control.owesCheckpoint();
+        return control != null && mode == SimDatabases.Mode.CHECKPOINTS && control.owesCheckpoint();
     }
 
     /** Takes a view, which the caller must {@link #endView}. */
@@ -139,7 +139,7 @@ final class SimMounts {
 
     /** Like {@link #fullCopy}, but returns a checkpoint if this process takes them. */
     View snapshot(Zxid position, Snapshot others) throws IOException {
-        if (mode != Databases.Mode.CHECKPOINTS) {
+        if (mode != SimDatabases.Mode.CHECKPOINTS) {
             return fullCopy(others);
         }
         Checkpoint head = new Checkpoint(0, Objects.requireNonNull(control).beginCheckpoint(), 2);

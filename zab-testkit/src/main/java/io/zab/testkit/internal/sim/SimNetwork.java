@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SimNetwork {
     private static final int HEADER_BYTES = 40;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final SplittableRandom random;
     private final Pair[][] pairs;
@@ -24,7 +24,7 @@ final class SimNetwork {
     /** Whether 1% of messages take up to 32 times as long and delay those behind them. */
     private boolean stragglers;
 
-    SimNetwork(Simulation simulation, Options options) {
+    SimNetwork(SimCluster simulation, Options options) {
         this.simulation = simulation;
         this.options = options;
         this.random = Randoms.of(options.timingSeed(), "network");

@@ -258,7 +258,7 @@ public final class SimProcess {
     }
 
     /** Starts the application's client, if it is one. */
-    void startClient(Simulation simulation) {
+    void startClient(SimCluster simulation) {
         if (apply.application() instanceof ProcessClient client) {
             host = new ProcessHost(simulation, this, client);
             client.start(host);

@@ -12,7 +12,7 @@ final class StableLeaderCheck {
     /** A link stays poor for three periods after its fault, and the transfer that then begins has two steps of 2.4 s. */
     private static final long POOR_AFTER_HEALING_NANOS = 8_000_000_000L;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final HealthyQuorum healthyQuorum;
     private final int leader;
     private final long epoch;
@@ -21,7 +21,7 @@ final class StableLeaderCheck {
     private final boolean mayGiveWay;
 
     /** Starts observing now. */
-    StableLeaderCheck(Simulation simulation, HealthyQuorum healthyQuorum, SimProcess leader, long healedAt) {
+    StableLeaderCheck(SimCluster simulation, HealthyQuorum healthyQuorum, SimProcess leader, long healedAt) {
         this.simulation = simulation;
         this.healthyQuorum = healthyQuorum;
         this.leader = leader.id();

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * identified by the process and the number of such moments it has had.
  */
 final class TargetedFaults {
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final DecisionRandom decisionRandom;
     private final FaultTargets targets;
@@ -25,7 +25,7 @@ final class TargetedFaults {
     private final Map<String, Integer> decisionCounts = new LinkedHashMap<>();
 
     TargetedFaults(
-            Simulation simulation,
+            SimCluster simulation,
             Options options,
             DecisionRandom decisionRandom,
             FaultTargets targets,

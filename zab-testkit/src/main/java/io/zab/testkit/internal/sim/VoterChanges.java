@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class VoterChanges {
     private static final int REQUESTS_MAX = 2;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Model model;
     private final Machines machines;
@@ -32,7 +32,7 @@ final class VoterChanges {
     private int successes;
     private String lastOutcome = "none";
 
-    VoterChanges(Simulation simulation, Options options, RandomGenerator random) {
+    VoterChanges(SimCluster simulation, Options options, RandomGenerator random) {
         this.simulation = simulation;
         this.options = options;
         this.model = simulation.model();

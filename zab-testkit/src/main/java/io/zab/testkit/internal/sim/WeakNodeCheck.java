@@ -25,11 +25,11 @@ final class WeakNodeCheck {
 
     private static final int WRITE_OVERHEAD_BYTES = 400;
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final QuorumView state;
 
-    WeakNodeCheck(Simulation simulation, Options options, QuorumView state) {
+    WeakNodeCheck(SimCluster simulation, Options options, QuorumView state) {
         this.simulation = simulation;
         this.options = options;
         this.state = state;

@@ -2,7 +2,7 @@
  * Internal: the deterministic cluster simulator.
  *
  * <p>It runs the production protocol, applier and storage code on simulated disks, in one thread and in virtual time.
- * Start reading at {@link io.zab.testkit.internal.sim.Simulation}.
+ * Start reading at {@link io.zab.testkit.internal.sim.SimCluster}.
  *
  * <ul>
  *   <li>{@code Options} derives the parameters of a run from its seed.

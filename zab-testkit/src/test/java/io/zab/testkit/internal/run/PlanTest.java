@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.testkit.internal.sim.Decision;
-import io.zab.testkit.internal.sim.Simulation;
+import io.zab.testkit.internal.sim.SimCluster;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -33,7 +33,7 @@ class PlanTest {
 
     @Test
     void listingAllDecisionsReproducesTheRun() {
-        Simulation whole = run(Plan.of(6));
+        SimCluster whole = run(Plan.of(6));
         Set<String> all = whole.decisions().stream().map(Decision::id).collect(Collectors.toCollection(TreeSet::new));
         assertThat(all).hasSizeGreaterThan(5);
 
@@ -43,27 +43,27 @@ class PlanTest {
 
     @Test
     void omittingOneDecisionLeavesTheOthersUnchanged() {
-        Simulation whole = run(Plan.of(5));
+        SimCluster whole = run(Plan.of(5));
         Decision first = whole.decisions().get(0);
         TreeSet<String> others =
                 whole.decisions().stream().map(Decision::id).collect(Collectors.toCollection(TreeSet::new));
         others.remove(first.id());
 
-        Simulation without = run(Plan.of(5).reduced(Plan.of(5).reduction().only(others)));
+        SimCluster without = run(Plan.of(5).reduced(Plan.of(5).reduction().only(others)));
 
         assertThat(without.decisions()).doesNotContain(first);
         assertThat(timed(whole)).containsAll(timed(without));
     }
 
     /** Returns the timed faults, including their kinds. */
-    private static Set<Decision> timed(Simulation world) {
+    private static Set<Decision> timed(SimCluster world) {
         return world.decisions().stream()
                 .filter(one -> one.id().startsWith("t"))
                 .collect(Collectors.toSet());
     }
 
-    private static Simulation run(Plan plan) {
-        Simulation world = Worlds.OWN.make(plan, null, Failure.KEPT);
+    private static SimCluster run(Plan plan) {
+        SimCluster world = Worlds.OWN.make(plan, null, Failure.KEPT);
         assertThat(Failure.of(world, plan)).isNull();
         return world;
     }

@@ -24,7 +24,7 @@ class BadLinksRunsTest {
                 .parallel()
                 .mapToObj(seed -> {
                     Plan plan = Plan.of(seed);
-                    Simulation simulation = worlds.make(plan, null, 1);
+                    SimCluster simulation = worlds.make(plan, null, 1);
                     Failure failure = Failure.of(simulation, plan);
                     coverage.add(simulation.coverage());
                     return failure;

@@ -38,7 +38,7 @@ class DeterminismTest {
     private static List<String> hashesHere() {
         List<String> hashes = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            Simulation simulation = new Simulation(new Options(seed, 0, Simulate.STEPS), null);
+            SimCluster simulation = new SimCluster(new Options(seed, 0, Simulate.STEPS), null);
             simulation.run(Long.MAX_VALUE);
             hashes.add(String.format("%016x", simulation.traceHash()));
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that each fault has its intended effect. {@link Simulation#run} also throws if the cluster does not recover.
+ * Checks that each fault has its intended effect. {@link SimCluster#run} also throws if the cluster does not recover.
  */
 @Tag("long")
 class FaultsTest {
@@ -37,7 +37,7 @@ class FaultsTest {
 
     private static List<Line> trace(long seed, int peers, Fault fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new Simulation(options(seed, peers, fault), new PrintStream(out, false, StandardCharsets.UTF_8))
+        new SimCluster(options(seed, peers, fault), new PrintStream(out, false, StandardCharsets.UTF_8))
                 .run(Long.MAX_VALUE);
         return parse(out);
     }
@@ -156,7 +156,7 @@ class FaultsTest {
 
     @Test
     void clocksRunAtDifferentRates() {
-        Simulation simulation = new Simulation(options(3, 3, Fault.CLOCK), null);
+        SimCluster simulation = new SimCluster(options(3, 3, Fault.CLOCK), null);
         simulation.run(1);
         List<Long> before = clocks(simulation);
         long began = simulation.now();
@@ -173,7 +173,7 @@ class FaultsTest {
         assertThat(passed).allMatch(nanos -> nanos > 0);
     }
 
-    private static List<Long> clocks(Simulation simulation) {
+    private static List<Long> clocks(SimCluster simulation) {
         List<Long> clocks = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             clocks.add(simulation.machines().clock(id).at(simulation.now()));
@@ -225,7 +225,7 @@ class FaultsTest {
     @Test
     void slowLinkLimitsBandwidth() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Simulation simulation = new Simulation(options(2, 3), new PrintStream(out, false, StandardCharsets.UTF_8));
+        SimCluster simulation = new SimCluster(options(2, 3), new PrintStream(out, false, StandardCharsets.UTF_8));
         simulation.run(1000);
         for (int from = 1; from <= 3; from++) {
             for (int to = 1; to <= 3; to++) {
@@ -262,7 +262,7 @@ class FaultsTest {
         boolean more = false;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Options options = options(seed, 3, Fault.BURST);
-            Simulation simulation = new Simulation(options, null);
+            SimCluster simulation = new SimCluster(options, null);
             simulation.run(1);
             while (simulation.steps() < Plan.STEPS) {
                 simulation.stepLiveness(Long.MAX_VALUE);

@@ -26,7 +26,7 @@ class GivingWayRunsTest {
         Coverage coverage = new Coverage();
 
         for (int seed = 1; seed <= SEEDS_MAX && marks.stream().anyMatch(mark -> coverage.count(mark) == 0); seed++) {
-            Simulation simulation =
+            SimCluster simulation =
                     Worlds.OWN.make(Plan.parse("--seed=" + seed + " --peers=3 --without=" + others), null, 1);
             simulation.run(Long.MAX_VALUE);
             coverage.add(simulation.coverage());

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Applies every two-way connectivity graph of four and five peers, up to isomorphism, to a cluster under load. A leader
- * must emerge exactly if some peer reaches a quorum. {@link Simulation#run} also checks the invariants, and recovery
+ * must emerge exactly if some peer reaches a quorum. {@link SimCluster#run} also checks the invariants, and recovery
  * after healing.
  */
 class LinkGraphRunsTest {
@@ -117,7 +117,7 @@ class LinkGraphRunsTest {
     private static void run(long seed, Graph graph) {
         Options options = new Options(
                 seed, graph.size, 1, Reduction.NONE.without(Set.of(Fault.HEAL)), new Setup(0, 0, Set.of(), true));
-        Simulation simulation = new Simulation(options, null);
+        SimCluster simulation = new SimCluster(options, null);
         simulation.run(1);
         while (!isBootstrapped(simulation)) {
             simulation.stepLiveness(Long.MAX_VALUE);
@@ -139,7 +139,7 @@ class LinkGraphRunsTest {
         assertThat(simulation.healTime()).isNotNull();
     }
 
-    private static void cut(Simulation simulation, Graph graph) {
+    private static void cut(SimCluster simulation, Graph graph) {
         for (int a = 1; a <= graph.size; a++) {
             for (int b = 1; b <= graph.size; b++) {
                 if (a != b && !graph.has(a - 1, b - 1)) {
@@ -150,19 +150,19 @@ class LinkGraphRunsTest {
     }
 
     /** Whether all peers hold the seal. Until then, every peer is needed. */
-    private static boolean isBootstrapped(Simulation simulation) {
+    private static boolean isBootstrapped(SimCluster simulation) {
         return IntStream.rangeClosed(1, simulation.peers()).allMatch(id -> {
             SimProcess process = simulation.process(id);
             return process != null && process.status().bootstrapped();
         });
     }
 
-    private static boolean hasLeader(Simulation simulation, Graph graph) {
+    private static boolean hasLeader(SimCluster simulation, Graph graph) {
         return leaders(simulation).stream().anyMatch(id -> graph.reachesAQuorum(id - 1));
     }
 
     /** Returns the established leaders. */
-    private static List<Integer> leaders(Simulation simulation) {
+    private static List<Integer> leaders(SimCluster simulation) {
         return IntStream.rangeClosed(1, simulation.peers())
                 .filter(id -> {
                     SimProcess process = simulation.process(id);

@@ -42,7 +42,7 @@ class MembershipRunsTest {
                 .parallel()
                 .mapToObj(seed -> {
                     Plan plan = Plan.of(seed);
-                    Simulation simulation = Worlds.MEMBERSHIP.make(plan, null, 1);
+                    SimCluster simulation = Worlds.MEMBERSHIP.make(plan, null, 1);
                     Failure failure = Failure.of(simulation, plan);
                     coverage.add(simulation.coverage());
                     return failure;
@@ -102,7 +102,7 @@ class MembershipRunsTest {
         int remembered = 0;
         for (long seed = 1; seed <= TestSize.of(15, 100); seed++) {
             Options options = Options.withMembership(seed, 0, Plan.STEPS, Reduction.NONE);
-            Simulation simulation = new Simulation(options, null);
+            SimCluster simulation = new SimCluster(options, null);
             Set<StorageId> observers = new TreeSet<>();
             for (long until = 500; until < options.steps && options.layout.observers() > 0; until += 500) {
                 simulation.run(until);

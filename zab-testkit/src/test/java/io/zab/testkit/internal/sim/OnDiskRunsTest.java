@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests runs in which nodes keep a database across restarts; see {@link Databases}. */
+/** Tests runs in which nodes keep a database across restarts; see {@link SimDatabases}. */
 class OnDiskRunsTest {
     private static final int EXTRA_SEEDS_MAX = 3000;
 
@@ -26,7 +26,7 @@ class OnDiskRunsTest {
                 .parallel()
                 .mapToObj(seed -> {
                     Plan plan = Plan.of(seed);
-                    Simulation simulation = Worlds.ON_DISK.make(plan, null, 1);
+                    SimCluster simulation = Worlds.ON_DISK.make(plan, null, 1);
                     Failure failure = Failure.of(simulation, plan);
                     coverage.add(simulation.coverage());
                     return failure;

@@ -38,7 +38,7 @@ class QuorumLossTest {
     void quorumLossFaultDestroysAMajorityOfDirectories() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (long seed = 1; seed <= 10; seed++) {
-            Simulation.beyondBudget(new Options(seed, 5, STEPS), new PrintStream(out, false, StandardCharsets.UTF_8), 1)
+            SimCluster.beyondBudget(new Options(seed, 5, STEPS), new PrintStream(out, false, StandardCharsets.UTF_8), 1)
                     .run(Long.MAX_VALUE);
         }
         assertThat(out.toString(StandardCharsets.UTF_8))

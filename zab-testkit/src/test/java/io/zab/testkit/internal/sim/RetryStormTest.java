@@ -27,7 +27,7 @@ class RetryStormTest {
 
     private static final long LONG_TIMEOUT = 10 * SECOND;
 
-    private Simulation simulation;
+    private SimCluster simulation;
 
     static LongStream seeds() {
         return LongStream.of(1, 2, 5, 6, 7).limit(TestSize.of(1, 5));
@@ -75,7 +75,7 @@ class RetryStormTest {
     private long calmThroughput(long seed) {
         Reduction quiet = Reduction.NONE.without(Set.of(Fault.HEAL)).load(0, 0);
         simulation =
-                new Simulation(new Options(seed, PEERS, 1, quiet, new Setup(16, 1_000, Set.of(), true, true)), null);
+                new SimCluster(new Options(seed, PEERS, 1, quiet, new Setup(16, 1_000, Set.of(), true, true)), null);
         simulation.run(1);
         answeredInASecond(1, LONG_TIMEOUT);
         answeredInASecond(1, LONG_TIMEOUT);

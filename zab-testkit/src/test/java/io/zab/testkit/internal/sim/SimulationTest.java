@@ -56,7 +56,7 @@ class SimulationTest {
     @Tag("integration")
     void timeLimitAllowsForTheSlowClockOfAStalledVoter() {
         Plan plan = Plan.of(253928980505L);
-        Simulation simulation = Worlds.OWN.make(plan, null, 1);
+        SimCluster simulation = Worlds.OWN.make(plan, null, 1);
         simulation.run(plan.steps());
         simulation.machines().clock(1).setRate(simulation.now(), 500);
 
@@ -120,7 +120,7 @@ class SimulationTest {
     }
 
     private Optional<Failure> run(Plan plan) {
-        Simulation simulation = Worlds.OWN.make(plan, null, 1);
+        SimCluster simulation = Worlds.OWN.make(plan, null, 1);
         try {
             return Optional.ofNullable(Failure.of(simulation, plan));
         } finally {

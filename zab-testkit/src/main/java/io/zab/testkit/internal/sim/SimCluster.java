@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failed check throws {@link Violation}, and {@link #trace(int)} returns the trace.
  */
-public final class Simulation implements Environment {
+public final class SimCluster implements Environment {
 
     private static final int KEPT = 1024;
 
@@ -64,7 +64,7 @@ public final class Simulation implements Environment {
      *
      * @param trace receives every event; may be null
      */
-    public Simulation(Options options, @Nullable PrintStream trace) {
+    public SimCluster(Options options, @Nullable PrintStream trace) {
         this(options, Workload.REGISTERS, trace, KEPT);
     }
 
@@ -75,11 +75,11 @@ public final class Simulation implements Environment {
      * @param trace receives every event; may be null
      * @param kept the number of recent events to keep for reports
      */
-    public Simulation(Options options, Workload workload, @Nullable PrintStream trace, int kept) {
+    public SimCluster(Options options, Workload workload, @Nullable PrintStream trace, int kept) {
         this(options, workload, trace, kept, false);
     }
 
-    private Simulation(Options options, Workload workload, @Nullable PrintStream trace, int kept, boolean quorumLoss) {
+    private SimCluster(Options options, Workload workload, @Nullable PrintStream trace, int kept, boolean quorumLoss) {
         this.workload = workload;
         this.history = workload == Workload.REGISTERS ? new ClientHistory() : null;
         this.options = options;
@@ -107,8 +107,8 @@ public final class Simulation implements Environment {
      * @param trace receives every event; may be null
      * @param kept the number of recent events to keep for reports
      */
-    public static Simulation beyondBudget(Options options, @Nullable PrintStream trace, int kept) {
-        return new Simulation(options, Workload.REGISTERS, trace, kept, true);
+    public static SimCluster beyondBudget(Options options, @Nullable PrintStream trace, int kept) {
+        return new SimCluster(options, Workload.REGISTERS, trace, kept, true);
     }
 
     /** Runs to the end or to step {@code until}. A later call continues from there. */

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** Decides how each process of a run with databases keeps its state, so that clusters are mixed and nodes move in and back. */
-final class Databases {
+final class SimDatabases {
     /** How a process keeps the state. */
     enum Mode {
         HEAP,
@@ -17,11 +17,11 @@ final class Databases {
         FULL_SNAPSHOTS
     }
 
-    private final Simulation simulation;
+    private final SimCluster simulation;
     private final Options options;
     private final Map<Zxid, Long> expected = new TreeMap<>();
 
-    Databases(Simulation simulation, Options options) {
+    SimDatabases(SimCluster simulation, Options options) {
         this.simulation = simulation;
         this.options = options;
         expected.put(Zxid.NONE, 0L);
