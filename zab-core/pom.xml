@@ -102,6 +102,9 @@
               <exclude>io.zab.MountHost#requestVersion()</exclude>
               <exclude>io.zab.MountHost#restoredFrom()</exclude>
               <exclude>io.zab.MountHost#waitsForRoom()</exclude>
+              <!-- New and abstract. -->
+              <exclude>io.zab.MountHost#hasCaughtUp()</exclude>
+              <exclude>io.zab.MountHost#refuseAsTooLarge()</exclude>
               <exclude>io.zab.ZabNode#addMetricsListener(io.zab.MetricsListener)</exclude>
               <exclude>io.zab.ZabNode#admin()</exclude>
               <exclude>io.zab.ZabNode#awaitMountsActive(java.time.Duration)</exclude>

@@ -61,9 +61,7 @@ public interface MountHost {
     int payloadBytesRequested();
 
     /** Counts a command whose encoding has stopped at {@link #payloadBytesMax}, and returns its exception. */
-    default ZabException refuseAsTooLarge() {
-        return new PayloadTooLargeException("Not applied: the payload has more than " + payloadBytesMax() + " bytes");
-    }
+    ZabException refuseAsTooLarge();
 
     /** Returns whether {@link ZabNodeBuilder#waitForRoom} is set. */
     boolean waitsForRoom();
@@ -106,9 +104,7 @@ public interface MountHost {
     String heldUpgrade();
 
     /** Returns whether the node has caught up since its start. Until then, its state may be empty or a step of the replay. */
-    default boolean hasCaughtUp() {
-        return true;
-    }
+    boolean hasCaughtUp();
 
     /** Returns whether the node's state must not be used; see {@link ClusterAdmin#suspendedReason}. */
     boolean isSuspended();

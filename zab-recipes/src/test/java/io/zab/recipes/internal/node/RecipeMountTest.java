@@ -6,10 +6,12 @@ import io.zab.AppliedCommand;
 import io.zab.MountHost;
 import io.zab.NodeStatus;
 import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
 import io.zab.PeerId;
 import io.zab.QueryView;
 import io.zab.Role;
 import io.zab.Timeouts;
+import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.recipes.CoordinationOptions;
@@ -110,6 +112,16 @@ class RecipeMountTest {
         @Override
         public int payloadBytesRequested() {
             return payloadBytesMax();
+        }
+
+        @Override
+        public ZabException refuseAsTooLarge() {
+            return new PayloadTooLargeException("too large");
+        }
+
+        @Override
+        public boolean hasCaughtUp() {
+            return true;
         }
 
         @Override
