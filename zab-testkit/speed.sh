@@ -26,7 +26,8 @@ git -C "$root" archive "$commit" zab-core/src/main/java zab-testkit/src/main/jav
 
 # compile SOURCES INTO: compiles all main sources that do not need JUnit.
 compile() {
-  find "$1"/{zab-core,zab-testkit}/src/main/java -name '*.java' ! -name module-info.java ! -path '*/testkit/transport/*' > "$builds/files"
+  find "$1"/{zab-core,zab-testkit}/src/main/java -name '*.java' ! -name module-info.java \
+    ! -path '*/testkit/transport/*' ! -path '*/testkit/cluster/*' > "$builds/files"
   javac -nowarn -d "$2" -cp "${libraries#:}" "@$builds/files"
 }
 compile "$builds/sources" "$builds/before"

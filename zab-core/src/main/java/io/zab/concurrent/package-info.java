@@ -1,5 +1,5 @@
 /**
- * The futures that zab returns, its blocking waits, and the detection of stalls. Internal: the runtime and the recipes
+ * The futures that zab returns, its blocking waits, and the detection of stalls. Internal: zab's modules
  * share it, and it depends only on the JDK. {@code ZabFuture} has two jobs.
  *
  * <p><b>A wait depends on no other thread.</b> zab's threads only store a future's completion in its {@code Request}.

@@ -12,7 +12,6 @@ import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
-import io.zab.embedded.internal.OwnId;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.embedded.internal.backup.ScheduledBackups;
@@ -145,8 +144,9 @@ public final class Zab implements Recipes, AutoCloseable {
     /**
      * Starts a node from the {@code zab.*} keys of the Spring Boot starter, and ignores all others. It needs
      * {@code zab.peers}, {@code zab.data-dir}, and {@code zab.tls.shared-key} or {@code zab.tls.enabled=false}. Without
-     * {@code zab.id}, the node {@linkplain OwnId finds its own entry}. Only {@code zab.standalone=true} gives a
-     * standalone node. With {@code zab.observer=true}, the node needs neither an id nor a directory.
+     * {@code zab.id}, the node takes the one entry with this machine's name or one of its addresses. Only
+     * {@code zab.standalone=true} gives a standalone node. With {@code zab.observer=true}, the node needs neither an id
+     * nor a directory.
      *
      * <p>With {@code zab.servers} and {@code zab.token} or {@code zab.token-file}, it starts a client instead of a node.
      *
