@@ -100,14 +100,16 @@ final class LeaderBatcher {
             context.effects.mark(Mark.PAUSED_FOR_LAGGING_VOTER);
             return null;
         }
-        if (context.driver.waitsForSlowNodes() && nextInRing() != null && slowNodes.holdsBack()) {
+        FollowerProgress next = nextInRing();
+        if (next == null || (context.driver.waitsForSlowNodes() && slowNodes.holdsBack())) {
             return null;
         }
         Zxid last = context.history.last();
         BatchBuilder builder = new BatchBuilder(last, last.plus(1), leaderTimeMillis, context.leadership);
         RequestBlock block;
-        while ((block = takeBlock(builder)) != null) {
+        while (next != null && (block = takeBlock(next, builder)) != null) {
             builder.add(block);
+            next = nextInRing();
         }
         if (builder.count() == 0) {
             return null;
@@ -145,9 +147,8 @@ final class LeaderBatcher {
         return false;
     }
 
-    private @Nullable RequestBlock takeBlock(BatchBuilder builder) {
-        FollowerProgress next = nextInRing();
-        if (next == null || builder.count() >= limits.batchRecordsMax()) {
+    private @Nullable RequestBlock takeBlock(FollowerProgress next, BatchBuilder builder) {
+        if (builder.count() >= limits.batchRecordsMax()) {
             return null;
         }
         // A block that does not fit closes this batch and starts the next one. Skipping it could starve it.
