@@ -84,9 +84,10 @@ final class GracefulShutdown {
             return false;
         }
         if (role instanceof Leading leading && leads) {
-            if (context.links.all().stream()
-                    .anyMatch(link -> context.links.applyRank(link.peer) <= ApplyHealth.RECOVERED)) {
-                context.applyHealth.avoidLeadership(); // Such a successor would pass the leadership back.
+            // The successor may be closing too. It must not pass the leadership back while another voter can take it.
+            context.applyHealth.avoidLeadership();
+            if (ledEpoch != 0 && otherVotersAvoidLeadership()) {
+                return true; // The leadership has returned, and would go round until the time limit.
             }
             leading.transferForShutdown();
             return context.isVoter() && context.membership().ids().size() == 1;
@@ -96,6 +97,12 @@ final class GracefulShutdown {
             return true;
         }
         return ledEpoch == 0;
+    }
+
+    private boolean otherVotersAvoidLeadership() {
+        return context.links.all().stream()
+                .filter(link -> context.membership().newestVoters().contains(link.peer))
+                .allMatch(link -> context.links.applyRank(link.peer) <= ApplyHealth.RECOVERED);
     }
 
     /**

@@ -14,7 +14,7 @@ public final class ApplyHealth {
     /** The priority of a peer whose state machine is stalled or restoring a snapshot. */
     public static final int BLOCKED = Integer.MIN_VALUE;
 
-    /** The priority of a peer whose state machine replays a long log, or was stalled recently. Configured priorities rank above it. */
+    /** The priority of a peer whose state machine replays a long log or was stalled recently, and of a closing leader. Configured priorities rank above it. */
     public static final int RECOVERED = BLOCKED + 1;
 
     /** The priority of a peer that cannot write a full copy of its database (rule D9). */

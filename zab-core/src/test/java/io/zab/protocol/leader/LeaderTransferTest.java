@@ -363,6 +363,60 @@ class LeaderTransferTest {
                 .containsOnly(ApplyHealth.RECOVERED);
     }
 
+    @Test
+    void closingLeaderAnnouncesThatItAvoidsTheLeadership() {
+        peer.peer.leave();
+        peer.round(1);
+        assertThat(peer.sentTo(1, Message.Notify.class))
+                .extracting(notify -> notify.own().priority())
+                .containsOnly(ApplyHealth.RECOVERED);
+    }
+
+    @Test
+    void closingLeaderStopsIfTheLeadershipReturnsAndNoVoterWantsIt() {
+        leadAgainWhileClosing(1, 2);
+        assertThat(peer.peer.hasLeft()).isTrue();
+        assertThat(peer.sent(Message.HandOver.class)).isEmpty();
+    }
+
+    @Test
+    void closingLeaderPassesAReturnedLeadershipToAVoterThatStays() {
+        leadAgainWhileClosing(2);
+        assertThat(peer.peer.hasLeft()).isFalse();
+        assertThat(peer.sentTo(1, Message.HandOver.class))
+                .extracting(Message.HandOver::target)
+                .containsExactly(PeerId.of(1));
+    }
+
+    private void leadAgainWhileClosing(int... alsoClosing) {
+        peer.peer.leave();
+        peer.round(1);
+        leads(2, 3);
+        peer.round(1).leading(1, 2);
+        long epoch = peer.peer.status().epoch();
+        for (int id : alsoClosing) {
+            Credentials avoids = new Credentials(last(), ApplyHealth.RECOVERED, PeerId.of(id));
+            peer.receive(
+                    id,
+                    new Message.Notify(
+                            PeerState.FOLLOWING,
+                            avoids,
+                            null,
+                            false,
+                            new TreeSet<>(),
+                            PeerId.of(3),
+                            epoch,
+                            Place.NONE));
+        }
+        peer.sent.clear();
+        peer.receive(1, new Message.AckEpoch(1, epoch, range("1:5", "2:0"), Place.NONE))
+                .receive(2, new Message.AckEpoch(2, epoch, range("1:5", "2:0"), Place.NONE))
+                .durable()
+                .receive(1, new Message.Ack(1, epoch, Zxid.of(epoch, 0)))
+                .receive(2, new Message.Ack(2, epoch, Zxid.of(epoch, 0)))
+                .round(1);
+    }
+
     /** The first successor did not last, and this peer was elected again. */
     @Test
     void shutdownWaitsForNewSuccessorAfterReelection() {

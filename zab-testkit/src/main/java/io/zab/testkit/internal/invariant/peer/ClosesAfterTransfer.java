@@ -39,9 +39,8 @@ final class ClosesAfterTransfer extends PeerInvariant {
 
     @Override
     void onRoleEnd(Reason reason, @Nullable PeerId leader) {
-        // A voter change can return the leadership to a closing peer. As the only voter, it has no successor.
-        boolean leadsAlone = state.period.established && state.voters().stream().allMatch(state.self::equals);
-        if (reason == Reason.CLOSED && !mayClose && !leadsAlone) {
+        // If the leadership has returned to a closing peer, its earlier successor no longer needs it.
+        if (reason == Reason.CLOSED && !mayClose && !state.period.established) {
             checkClose();
         }
         if (state.period.established && state.period.isTransferring) {
