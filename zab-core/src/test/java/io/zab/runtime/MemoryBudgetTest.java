@@ -155,9 +155,39 @@ class MemoryBudgetTest {
         }
     }
 
+    /** One window of this size is committed per round trip. */
+    @ParameterizedTest
+    @CsvSource({"192, 6", "256, 8", "512, 8", "1024, 8"})
+    void dynamicLeaderKeepsALongLogTail(long budgetMib, long tailMib) {
+        for (MemoryBudget memory : List.of(
+                MemoryBudget.fitPreferred(budgetMib * MIB, MIB, 3),
+                MemoryBudget.fitDynamic(budgetMib * MIB, MIB, 5, null),
+                MemoryBudget.fitPreferred(budgetMib * MIB, MIB, 3).refit(2 * MIB))) {
+            PeerSettings.Limits limits = memory.limits();
+
+            assertThat(List.of(limits.uncommittedBytes(), limits.historyCacheBytes(), limits.undurableTailBytes()))
+                    .allMatch(bytes -> bytes >= tailMib * MIB);
+            assertThat(memory.fits()).isTrue();
+        }
+    }
+
+    @Test
+    void logTailCostsASmallBudgetNeitherItsStartNorAVoter() {
+        MemoryBudget smallest = MemoryBudget.fit(0, MIB, 3, null);
+        for (long budget = smallest.worstCaseBytes(); budget < 100 * MIB; budget += MIB / 4) {
+            MemoryBudget memory = MemoryBudget.fitDynamic(budget, MIB, 3, null);
+            int followers = memory.limits().followersMax();
+
+            assertThat(memory.fits()).isTrue();
+            if (followers < PeerSettings.VOTERS_MAX - 1) {
+                assertThat(smallest.worstCaseBytes(followers + 1, 0)).isGreaterThan(budget);
+            }
+        }
+    }
+
     /** The figures in the configuration reference, for three voters. */
     @ParameterizedTest
-    @CsvSource({"64, 5", "128, 21", "256, 44", "512, 80", "1024, 128"})
+    @CsvSource({"64, 5", "128, 20", "256, 42", "512, 80", "1024, 128"})
     void budgetLimitsTheObservers(long budgetMib, int observers) {
         int followers =
                 MemoryBudget.fitDynamic(budgetMib * MIB, MIB, 3, null).limits().followersMax();
@@ -166,7 +196,7 @@ class MemoryBudgetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"64, 2", "128, 10", "256, 28", "512, 59", "1024, 113"})
+    @CsvSource({"64, 2", "128, 8", "256, 25", "512, 59", "1024, 113"})
     void budgetLimitsTheObserversOfDefaultVoters(long budgetMib, int observers) {
         int followers =
                 MemoryBudget.fitPreferred(budgetMib * MIB, MIB, 3).limits().followersMax();

@@ -53,6 +53,14 @@ public final class MemoryBudget {
     /** With dynamic membership, even a single voter needs the memory to grow to this size. */
     private static final int DYNAMIC_PEERS_MIN = 3;
 
+    /**
+     * A leader commits at most one log tail per round trip, and pays for it once, not per node. So with dynamic membership, the
+     * tail shrinks only to this size, or to one part in {@link #TAIL_SHARE} of the budget.
+     */
+    private static final int TAIL_FLOOR_BYTES = 8 * MIB;
+
+    private static final int TAIL_SHARE = 32;
+
     private final long budgetBytes;
     private final int payloadBytesMax;
     private final int peers;
@@ -62,8 +70,10 @@ public final class MemoryBudget {
     /** The followers that the node's own settings allow, if the cluster has a higher payload limit; otherwise 0. */
     private final int followersKept;
 
+    private final long tailBytesMin;
+
     private MemoryBudget(long budgetBytes, int payloadBytesMax, int peers, @Nullable Outstanding fixed, int scale) {
-        this(budgetBytes, payloadBytesMax, peers, fixed, scale, 0);
+        this(budgetBytes, payloadBytesMax, peers, fixed, scale, 0, 0);
     }
 
     private MemoryBudget(
@@ -72,8 +82,10 @@ public final class MemoryBudget {
             int peers,
             @Nullable Outstanding fixed,
             int scale,
-            int followersKept) {
+            int followersKept,
+            long tailBytesMin) {
         this.followersKept = followersKept;
+        this.tailBytesMin = tailBytesMin;
         this.budgetBytes = budgetBytes;
         this.payloadBytesMax = payloadBytesMax;
         this.peers = peers;
@@ -105,7 +117,16 @@ public final class MemoryBudget {
                 fixed == null ? 0 : new MemoryBudget(0, payloadBytesMax, most, fixed, SCALE_MIN).requestBytes();
         long share = fixedBytes + (budgetBytes - fixedBytes) / VOTERS_SHARE;
         int scale = fit(share, payloadBytesMax, most, fixed).scale;
-        return new MemoryBudget(budgetBytes, payloadBytesMax, Math.max(peers, DYNAMIC_PEERS_MIN), fixed, scale);
+        return new MemoryBudget(budgetBytes, payloadBytesMax, Math.max(peers, DYNAMIC_PEERS_MIN), fixed, scale)
+                .withLongTail();
+    }
+
+    /** Lengthens the log tail at the cost of observers, but not of a possible voter. */
+    private MemoryBudget withLongTail() {
+        long tail = Math.min(TAIL_FLOOR_BYTES, budgetBytes / TAIL_SHARE);
+        MemoryBudget longer = new MemoryBudget(budgetBytes, payloadBytesMax, peers, fixed, scale, followersKept, tail);
+        int otherVoters = Math.min(followersMax(), Math.max(peers, PeerSettings.VOTERS_MAX) - 1);
+        return longer.worstCaseBytes(otherVoters, 0) <= budgetBytes ? longer : this;
     }
 
     /**
@@ -120,7 +141,7 @@ public final class MemoryBudget {
 
     /** Returns this budget at the same scale for another payload limit. */
     public MemoryBudget withPayload(int bytes) {
-        return new MemoryBudget(budgetBytes, bytes, peers, fixed, scale);
+        return new MemoryBudget(budgetBytes, bytes, peers, fixed, scale, 0, tailBytesMin);
     }
 
     /**
@@ -130,12 +151,14 @@ public final class MemoryBudget {
     public MemoryBudget refit(int bytes) {
         long share = Math.max(worstCaseBytes(), budgetBytes / VOTERS_SHARE);
         return new MemoryBudget(
-                budgetBytes,
-                bytes,
-                peers,
-                fixed,
-                Math.min(scale, fit(share, bytes, peers, fixed).scale),
-                followersMax());
+                        budgetBytes,
+                        bytes,
+                        peers,
+                        fixed,
+                        Math.min(scale, fit(share, bytes, peers, fixed).scale),
+                        followersMax(),
+                        0)
+                .withLongTail();
     }
 
     /** Returns the limits for outstanding requests. They admit at least one payload of the maximum size. */
@@ -156,11 +179,11 @@ public final class MemoryBudget {
     private PeerSettings.Limits limits(int followersMax) {
         return new PeerSettings.Limits(
                 FULL.batchBytesMax(),
-                scaled(FULL.historyCacheBytes()),
+                Math.max(tailBytesMin, scaled(FULL.historyCacheBytes())),
                 scaled(FULL.followerWindowBytes()),
                 scaled(FULL.applyWindowBytes()),
-                scaled(FULL.undurableTailBytes()),
-                scaled(FULL.uncommittedBytes()),
+                Math.max(tailBytesMin, scaled(FULL.undurableTailBytes())),
+                Math.max(tailBytesMin, scaled(FULL.uncommittedBytes())),
                 Math.max(largestBatch(), scaled(FULL.forwardCreditBytes())),
                 FULL.snapshotChunkBytes(),
                 FULL.batchRecordsMax(),
