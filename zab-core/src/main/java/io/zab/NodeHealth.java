@@ -94,8 +94,8 @@ public final class NodeHealth {
      *
      * <p>The check does not wait for {@linkplain Mount mounts} to become active. That needs the mount on every voter, so
      * a rolling upgrade that waited for it on the first node would never finish. It fails if a mount is {@linkplain
-     * MountListener#outOfServiceReason() out of service}, or if an edited peer list {@linkplain
-     * ZabNodeBuilder#preferDynamicMembership() contradicts the voters}.
+     * MountListener#outOfServiceReason() out of service}, or if an edited peer list contradicts the
+     * voters.
      */
     public Check ready() {
         return ready;

@@ -107,8 +107,7 @@ public record Hello(
             Hello observer = mine.listens() ? theirs : mine;
             Hello listening = mine.listens() ? mine : theirs;
             return "node " + observer.peer + " is an observer, but node " + listening.peer
-                    + " has fixed voters, which admit none. Restart every voter without fixedVoters(), and with the"
-                    + " current release";
+                    + " has fixed voters, which admit none. Restart every voter without fixedVoters()";
         }
         String dynamic = ". To change the voters, first restart every node without fixedVoters()";
         if (!mine.voters.contains(theirs.peer)) {

@@ -164,7 +164,7 @@ class InvalidMethodsTest {
                 arguments(BadCron.class, "0 0 25 * * *"),
                 arguments(BadZone.class, "zone is \"Paris\""),
                 arguments(ZeroRate.class, "fixedRate is \"0s\""),
-                arguments(RateWithoutUnit.class, "To keep the value that earlier releases used, write"),
+                arguments(RateWithoutUnit.class, "Add a unit: ms, s, m, h or d"),
                 arguments(NoSchedule.class, "exactly one of cron, fixedRate and fixedDelay"),
                 arguments(InitialDelayWithoutUnit.class, "initialDelay is \"30\""),
                 arguments(SeveralNames.class, "gives [a, b]"),

@@ -136,8 +136,7 @@ public final class Control {
         links.add(peer, link, listed);
         links.send(
                 peer,
-                new Note.Abilities(Note.Abilities.FAILURES
-                        | (effects.carriesTimedPings() ? Note.Abilities.TIMED_PINGS : 0)
+                new Note.Abilities((effects.carriesTimedPings() ? Note.Abilities.TIMED_PINGS : 0)
                         | (effects.wantsCommittedBatches() ? Note.Abilities.COMMITTED_BATCHES : 0)));
         links.send(peer, new Note.OwnStanding(standing));
         activations.onLinkUp(peer, now);

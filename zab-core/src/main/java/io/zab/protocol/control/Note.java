@@ -49,8 +49,7 @@ public sealed interface Note {
 
     /** States which later additions the sender understands, before its standing on each new link. */
     record Abilities(int bits) implements Note {
-        /** The sender answers a {@link FailureQuestion}. */
-        public static final int FAILURES = 1;
+        // Bit 1 is reserved, because 0.16.0 sets it.
 
         /** The sender's transport carries a {@code TimedPing}. */
         public static final int TIMED_PINGS = 2;

@@ -40,7 +40,7 @@ final class ChangeGuards {
     /** Explains that these peers prevent the use of level 2. */
     static String upgradeAdvice(Collection<PeerId> peers) {
         return "nodes " + peers + " have fixed voters, which allow no observers or voter changes. Restart them without"
-                + " fixedVoters(), and with the current release";
+                + " fixedVoters()";
     }
 
     /** Whether a quorum has confirmed, since the request arrived, that no later leader exists. */

@@ -53,7 +53,6 @@ class NoteTest {
         assertBytes(new Note.LeaderApplied(new Zxid(0x0102030405060708L)), "290102030405060708");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");
-        assertBytes(new Note.Abilities(Note.Abilities.FAILURES), "2f 00000001");
         assertBytes(new Note.Abilities(Note.Abilities.TIMED_PINGS), "2f 00000002");
         assertBytes(new Note.Abilities(Note.Abilities.COMMITTED_BATCHES), "2f 00000004");
         assertBytes(

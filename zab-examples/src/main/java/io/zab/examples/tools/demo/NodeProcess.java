@@ -47,7 +47,7 @@ final class NodeProcess {
      */
     NodeProcess(int id, String cluster, Path directory, URI http, List<String> wrapper) {
         this.id = id;
-        this.membership = List.of("--id", "" + id, "--cluster", cluster, "--name", "demo");
+        this.membership = List.of("--id", "" + id, "--peers", cluster, "--name", "demo");
         this.directory = directory;
         this.http = http;
         this.wrapper = wrapper;

@@ -102,7 +102,7 @@ public final class WebDemo {
             NodeProcess process = node.process();
             List<String> options = process.membership();
             List<String> all =
-                    List.of(options.get(options.indexOf("--cluster") + 1).split(","));
+                    List.of(options.get(options.indexOf("--peers") + 1).split(","));
             process.releaseFast();
             if (first.contains(node)) {
                 list(process, all.subList(0, founders));
@@ -137,8 +137,8 @@ public final class WebDemo {
 
     /** Sets the node's peers at its later starts. */
     private static void list(NodeProcess process, List<String> peers) {
-        process.joinWith(List.of(
-                "--id", "" + process.id(), "--cluster", String.join(",", peers), "--name", "demo", "--dynamic"));
+        process.joinWith(
+                List.of("--id", "" + process.id(), "--peers", String.join(",", peers), "--name", "demo", "--dynamic"));
     }
 
     private ControlRoutes.Controls controls() {

@@ -211,7 +211,7 @@ class GrowAndRecoverTest {
                 .collect(Collectors.joining(","));
         NodeProcess node = new NodeProcess(id, peers, data(id).getParent(), ports.get(NEW_OBSERVER + id - 1));
         // The long lease keeps a starved node from losing the lock in takeToken.
-        node.joinWith(Stream.concat(Stream.of(role), Stream.of("--cluster", peers, "--name", name, "--lease", "60000"))
+        node.joinWith(Stream.concat(Stream.of(role), Stream.of("--peers", peers, "--name", name, "--lease", "60000"))
                 .toList());
         nodes.put(id, node);
         return node;

@@ -91,10 +91,7 @@ final class ScheduledMethods {
     }
 
     private static <T> T withDuration(String attribute, String text, Function<Duration, T> use) {
-        require(
-                !text.matches("[+-]?0*[1-9]\\d*"),
-                attribute + " is \"" + text + "\". Add a unit: ms, s, m, h or d. To keep the value that earlier"
-                        + " releases used, write " + text + "ms");
+        require(!text.matches("[+-]?0*[1-9]\\d*"), attribute + " is \"" + text + "\". Add a unit: ms, s, m, h or d");
         try {
             return use.apply(DurationStyle.detectAndParse(text));
         } catch (IllegalArgumentException e) {

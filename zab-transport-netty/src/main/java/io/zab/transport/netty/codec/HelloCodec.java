@@ -74,12 +74,8 @@ public final class HelloCodec {
      * @param address the sender's entry in its own list, or an empty string
      */
     public static Wire.Frame encode(Hello hello, long number, String address, @Nullable ClusterClaim claim) {
-        Wire.Hello.Builder out = encode(hello, number).getHello().toBuilder()
-                .setAddress(address)
-                .setRelease(RELEASE)
-                // Release 0.15.0 reads these two flags.
-                .setNotes(true)
-                .setAnyPayloadLimit(true);
+        Wire.Hello.Builder out =
+                encode(hello, number).getHello().toBuilder().setAddress(address).setRelease(RELEASE);
         if (claim != null) {
             out.setClaim(encode(claim));
         }
