@@ -224,6 +224,7 @@ class DocumentsTest {
                 "zab-zookeeper",
                 "zab-sqlite",
                 "zab-spring-boot-starter",
+                "zab-http-core",
                 "zab-server",
                 "zab-examples",
                 "zab-benchmarks",

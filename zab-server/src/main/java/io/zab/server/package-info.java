@@ -10,14 +10,10 @@
  *   node      starts and closes a node, its network and the operator's routes
  *   program   argument parsing, help, output and exit status
  *   client    the HTTP client that the commands use
- *   page      / and /live
- *   admin     /status, /health, /metrics, /members, /leader, /replicas, /upgrade and /backup
- *   recipes   /locks, /queues, /config, /work, /jobs, /holds and /console
  *   kv        the key-value state machine; /kv, /dump and /entries
- *   access    tokens, their rights, and the HTTPS keys
- *   http      the HTTP server, which knows no route
- *   json      reads and writes JSON
  * </pre>
+ *
+ * <p>The HTTP server and the other routes are in the module zab-http-core, which {@code io.zab.server.port} maps.
  *
  * <p>The loggers are named {@code io.zab.examples.*}, because existing logging configurations use those names.
  */

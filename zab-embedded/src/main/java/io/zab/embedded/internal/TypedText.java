@@ -5,6 +5,7 @@ import static io.zab.embedded.internal.ZabLog.LOG;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +114,28 @@ public final class TypedText {
                 .map(Mistake::advice)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Escapes the characters that could forge or hide a part of a message. */
+    public static String escapeControls(String typed) {
+        StringBuilder text = new StringBuilder();
+        typed.chars().forEach(c -> {
+            switch (c) {
+                case '\n' -> text.append("\\n");
+                case '\t' -> text.append("\\t");
+                default -> text.append(isControl(c) ? String.format(Locale.ROOT, "\\u%04x", c) : Character.toString(c));
+            }
+        });
+        return text.toString();
+    }
+
+    /** Includes Unicode's separators of lines and paragraphs, and its bidirectional controls. */
+    private static boolean isControl(int c) {
+        return Character.isISOControl(c)
+                || c == 0x061c
+                || (c >= 0x200e && c <= 0x200f)
+                || (c >= 0x2028 && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
     }
 
     static String printable(String text) {

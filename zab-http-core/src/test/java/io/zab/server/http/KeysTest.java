@@ -1,4 +1,4 @@
-package io.zab.server.kv;
+package io.zab.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.zab.server.cli;
+package io.zab.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,10 +1,10 @@
 package io.zab.server.program;
 
+import io.zab.embedded.internal.TypedText;
 import java.io.Console;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,23 +49,6 @@ public record Terminal(PrintStream out, PrintStream err) {
 
     /** Like {@link #escape}, for text that a server has formatted. Its backslashes may be escapes already, so they stay. */
     public static String escapeControls(String formatted) {
-        StringBuilder text = new StringBuilder();
-        formatted.chars().forEach(c -> {
-            switch (c) {
-                case '\n' -> text.append("\\n");
-                case '\t' -> text.append("\\t");
-                default -> text.append(isControl(c) ? String.format(Locale.ROOT, "\\u%04x", c) : Character.toString(c));
-            }
-        });
-        return text.toString();
-    }
-
-    /** Includes Unicode's separators of lines and paragraphs, and its bidirectional controls. */
-    private static boolean isControl(int c) {
-        return Character.isISOControl(c)
-                || c == 0x061c
-                || (c >= 0x200e && c <= 0x200f)
-                || (c >= 0x2028 && c <= 0x202e)
-                || (c >= 0x2066 && c <= 0x2069);
+        return TypedText.escapeControls(formatted);
     }
 }

@@ -1,13 +1,16 @@
-package io.zab.server.text;
+package io.zab.embedded.internal;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Objects;
-import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.input.BOMInputStream;
+import java.util.Arrays;
 
 /** Reads a small file. It is UTF-8 unless its byte order mark says otherwise. */
 public final class TextFile {
@@ -21,18 +24,10 @@ public final class TextFile {
      * @throws IOException with a message that completes "the file". It omits the path, which may be a misplaced secret
      */
     public static String read(Path file) throws IOException {
-        try (BOMInputStream in = BOMInputStream.builder()
-                .setPath(file)
-                .setByteOrderMarks(
-                        ByteOrderMark.UTF_8,
-                        ByteOrderMark.UTF_16LE,
-                        ByteOrderMark.UTF_16BE,
-                        ByteOrderMark.UTF_32LE,
-                        ByteOrderMark.UTF_32BE)
-                .get()) {
+        try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length <= BYTES_MAX) {
-                return new String(bytes, Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"));
+                return new String(bytes, charset(bytes)).replaceFirst("^\uFEFF", "");
             }
         } catch (NoSuchFileException e) {
             throw new IOException("does not exist. Give the path of a file");
@@ -43,5 +38,14 @@ public final class TextFile {
             throw new IOException("cannot be read: " + reason + ". Check the path");
         }
         throw new IOException("is larger than 4 MiB. Check the path");
+    }
+
+    /** The decoders of UTF-16 and UTF-32 take the byte order from the mark. */
+    private static Charset charset(byte[] bytes) {
+        int start = ByteBuffer.wrap(Arrays.copyOf(bytes, 4)).getInt();
+        if (bytes.length >= 4 && (start == 0xFEFF || start == 0xFFFE0000)) {
+            return Charset.forName("UTF-32");
+        }
+        return start >>> 16 == 0xFEFF || start >>> 16 == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 }
