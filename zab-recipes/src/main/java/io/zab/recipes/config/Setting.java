@@ -25,8 +25,8 @@ public interface Setting<T> extends Supplier<T> {
      * off or closed, it may be stale.
      *
      * <p>The first call waits for a linearizable read, at most for the propose timeout. If that fails, a node that has
-     * caught up since its start uses the value that it has, and its other settings do not wait until a read succeeds
-     * again. Once a call has returned, later ones never wait for another node.
+     * caught up since its start uses the value that it has, and any other throws. No setting of this process then waits
+     * until the cluster answers again. Once a call has returned, later ones never wait for another node.
      *
      * @throws IllegalStateException if the node has not been started
      * @throws IllegalArgumentException on a client whose token does not permit the key

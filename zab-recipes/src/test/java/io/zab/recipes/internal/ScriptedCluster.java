@@ -115,6 +115,7 @@ public final class ScriptedCluster {
         public int connectionsMax = Integer.MAX_VALUE;
         public int collections;
         public String notReadyReason;
+        public boolean caughtUp = true;
         /** If set, its client's next blocking wait ends after this time, in which nothing runs. */
         public Duration pauseInNextWait;
 
@@ -206,6 +207,11 @@ public final class ScriptedCluster {
         @Override
         public OptionalLong heapCapacity() {
             return heapCapacity;
+        }
+
+        @Override
+        public boolean hasCaughtUp() {
+            return caughtUp;
         }
 
         @Override

@@ -71,11 +71,6 @@ final class RemoteKeyReads implements KeyReads {
     }
 
     @Override
-    public boolean hasConnected() {
-        return process.callLocked(process.views()::zxid) != 0;
-    }
-
-    @Override
     @SuppressWarnings("ReferenceEquality") // The answer for an absent key may equal NONE.
     public boolean hasReceived(String key) {
         return followed(key) != Answer.NONE;

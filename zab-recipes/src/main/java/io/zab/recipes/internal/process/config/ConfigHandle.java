@@ -212,11 +212,6 @@ public final class ConfigHandle implements ConfigStore {
         process.runLocked(() -> process.description().onSettingRejected(key, revision, error));
     }
 
-    /** Returns whether this process has been in touch with a quorum since its start. */
-    boolean hasCaughtUp() {
-        return process.host().hasCaughtUp() && keys.hasConnected();
-    }
-
     /** Throws unless this process knows the key's value, or that it has none. */
     void requireKnown(String key, String otherwiseBecause) {
         if (!process.host().hasCaughtUp() || !keys.hasReceived(key)) {

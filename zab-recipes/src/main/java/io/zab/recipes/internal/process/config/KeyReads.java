@@ -37,11 +37,6 @@ public interface KeyReads {
         return false;
     }
 
-    /** Returns false on a client that has never had a server. */
-    default boolean hasConnected() {
-        return true;
-    }
-
     /** Returns false on a client that has had no answer for this followed key. */
     default boolean hasReceived(String key) {
         return true;

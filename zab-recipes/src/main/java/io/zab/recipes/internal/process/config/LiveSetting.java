@@ -18,7 +18,6 @@ import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class LiveSetting<T> implements Setting<T> {
     /** Shared by a node's settings, so that without a quorum only one of them waits for the deadline. */
     static final class FirstReads {
-        private volatile boolean failing;
+        /** Why the last first read failed; null if it succeeded. */
+        private volatile @Nullable String failure;
     }
 
     /**
@@ -79,20 +79,22 @@ final class LiveSetting<T> implements Setting<T> {
         if (hasWaited) {
             return;
         }
-        CompletableFuture<?> read = store.get(key);
+        String earlierFailure = firstReads.failure;
         try {
             if (store.keys.mustAwaitFirstRead()) {
-                read.join();
-            } else if (firstReads.failing && store.hasCaughtUp()) {
-                var unused = read.whenComplete((entry, failure) -> firstReads.failing = failure != null);
-                store.requireKnown(key, "no server has answered");
+                store.get(key).join();
+                firstReads.failure = null;
+            } else if (earlierFailure != null) {
+                // A call that fails starts no read, because those of all requests would pile up during an outage.
+                store.requireKnown(key, earlierFailure);
+                var unused = store.get(key).thenRun(() -> firstReads.failure = null);
             } else {
-                read.get();
-                firstReads.failing = false;
+                store.get(key).get();
+                firstReads.failure = null;
             }
         } catch (CompletionException | ExecutionException e) {
             String cause = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
-            firstReads.failing = true;
+            firstReads.failure = cause;
             store.requireKnown(key, cause);
             LOG.warn("The setting {} may be stale: {}", Checks.quote(key), cause);
         } catch (InterruptedException e) {
