@@ -17,7 +17,7 @@ public interface JobRunner extends AutoCloseable {
      * JobOptions#stopTimeout(java.time.Duration) stop timeout}, and is then interrupted.
      *
      * @return completes when the task has returned and its outcome is recorded, at the latest a second after the stop
-     *     timeout or when the node closes. It never fails
+     *     timeout or when the node closes. Without a run, it completes within a second. It never fails
      */
     CompletableFuture<Void> stop();
 

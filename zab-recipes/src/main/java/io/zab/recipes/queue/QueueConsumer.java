@@ -20,7 +20,8 @@ public interface QueueConsumer extends AutoCloseable {
     /**
      * Stops taking messages, and waits until the running handlers have returned and their messages are acknowledged.
      * After the {@linkplain ConsumerOptions#closeTimeout(java.time.Duration) close timeout} it interrupts the handlers
-     * and waits one more second. Their messages return to the queue.
+     * and waits one more second. Their messages return to the queue. An idle consumer waits at most a second for the
+     * cluster to confirm that it has left.
      *
      * <p>If the caller is interrupted, the handlers are interrupted at once. Called from one of this consumer's handlers,
      * it does not wait.

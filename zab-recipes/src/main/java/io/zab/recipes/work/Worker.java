@@ -30,8 +30,8 @@ public interface Worker extends AutoCloseable {
      * <p>If the worker has a grace period, the group keeps the items for it instead. To leave for good, also call {@link
      * WorkGroup#retire}.
      *
-     * @return completes when every item is stopped and released, or stopped after the session was lost. Fails with
-     *     {@link NodeClosedException} if the node closes first
+     * @return completes when every item is stopped and released, or stopped after the session was lost. Without
+     *     items, it completes within a second. Fails with {@link NodeClosedException} if the node closes first
      */
     CompletableFuture<Void> drain();
 

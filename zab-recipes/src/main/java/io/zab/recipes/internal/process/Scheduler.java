@@ -28,6 +28,10 @@ public final class Scheduler {
             return at;
         }
 
+        boolean isPending() {
+            return alarms.contains(this);
+        }
+
         public void cancel() {
             alarms.remove(this);
         }

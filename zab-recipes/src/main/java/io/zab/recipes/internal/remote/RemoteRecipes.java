@@ -63,7 +63,10 @@ public final class RemoteRecipes extends RecipeThreads implements AutoCloseable 
         if (closed.compareAndSet(false, true)) {
             try {
                 endSession("the client is closed");
-                Waiting.uninterruptibly(System.nanoTime() + FLUSH_NANOS, this::awaitCommands);
+                // The stop of the background work may have waited for the cluster in vain already.
+                if (!engine().process().outbox().isUnanswered()) {
+                    Waiting.uninterruptibly(System.nanoTime() + FLUSH_NANOS, this::awaitCommands);
+                }
             } finally {
                 host.close();
                 stopThreads();

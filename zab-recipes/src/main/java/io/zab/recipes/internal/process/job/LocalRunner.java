@@ -532,20 +532,23 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     }
 
     private void leaveIfIdle() {
-        // A start that is in flight may win, and leaving now would lose that occurrence.
-        boolean mayStart = step == Step.PROPOSING && membership == Membership.JOINED && mode != Mode.OVERDUE;
-        if (membership == Membership.LEFT || !supervisor.isIdle() || finishing > 0 || mayStart) {
+        if (membership == Membership.LEFT || !supervisor.isIdle() || finishing > 0) {
+            return;
+        }
+        if (step == Step.PROPOSING && membership == Membership.JOINED && mode != Mode.OVERDUE) {
+            // A start that is in flight may win. If it wins after this wait, the run is given back.
+            alarm = process.outbox().afterBriefWait(() -> endStep(0));
             return;
         }
         membership = Membership.LEFT;
         supervisor.onClaimEnd("its runner has stopped");
         jobs.remove(this);
-        process.claims().withdraw(this, failure -> {
+        process.claims().withdraw(this, process.outbox().briefly(failure -> {
             if (stopAlarm != null) {
                 stopAlarm.cancel();
             }
             stopped.complete(null);
-        });
+        }));
     }
 
     @Override

@@ -327,7 +327,9 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
             left = true;
             member = false;
             onEnd.run();
-            process.claims().withdraw(this, failure -> endDrain());
+            // The withdrawal follows the releases of the remaining runs, so it confirms them too.
+            Outbox.Waiter waiter = failure -> endDrain();
+            process.claims().withdraw(this, runs.isEmpty() ? process.outbox().briefly(waiter) : waiter);
         }
     }
 
