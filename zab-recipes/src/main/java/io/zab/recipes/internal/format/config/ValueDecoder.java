@@ -10,11 +10,8 @@ import java.util.regex.Pattern;
 
 /** Decodes a key's value, and fails where one of zab's binary codecs would misread text, or the reverse. */
 public final class ValueDecoder {
-    /** Binary data is often printable, so these match only what an operator types: 1 in 10^7 random longs at most. */
+    /** Binary data is often printable, so this matches only a plain number: fewer than 1 in 10^9 random longs. */
     private static final Pattern NUMBER = Pattern.compile(" *+[+-]?[\\d.][\\d.,_]*+([eE][+-]?\\d++)?\\s*+");
-
-    private static final Pattern AMOUNT_OR_WORD =
-            Pattern.compile("\\s*+([+-]?[\\d.][\\d.,_' ]*+[a-zA-Z%]{0,3}|0[xX]\\p{XDigit}++|[A-Z]?[a-z]++)\\s*+");
 
     private static final Codec<Long> CHECKED_LONGS = Codec.checked(Codec.longs());
 
@@ -35,7 +32,7 @@ public final class ValueDecoder {
         Class<?> type = codec.getClass();
         if (bytes.length >= textBytesMin
                 && type.getPackageName().equals(CodecLayout.class.getPackageName())
-                && isTypedText(bytes)
+                && isTypedNumber(bytes)
                 && isBinary(codec)) {
             throw new IOException("the value is text, but the codec is binary. Use TextCodecs for such a value");
         }
@@ -51,15 +48,13 @@ public final class ValueDecoder {
                 || CodecLayout.of(codec).isPresent();
     }
 
-    private static boolean isTypedText(byte[] bytes) {
+    private static boolean isTypedNumber(byte[] bytes) {
         for (byte each : bytes) {
             if (each < '\t') {
                 return false;
             }
         }
-        String text = new String(bytes, StandardCharsets.US_ASCII);
-        return NUMBER.matcher(text).matches()
-                || (bytes.length >= Long.BYTES && AMOUNT_OR_WORD.matcher(text).matches());
+        return NUMBER.matcher(new String(bytes, StandardCharsets.US_ASCII)).matches();
     }
 
     private static boolean hasLengthPrefix(byte[] bytes) {
