@@ -44,6 +44,11 @@ public final class CodecLayout {
         return new LayoutChanges(earlier.root, root).all();
     }
 
+    /** Returns whether a correct release can have this layout after the earlier one. It may add constants, or delete unused constants and records. */
+    public boolean canFollow(CodecLayout earlier) {
+        return new LayoutChanges(earlier.root, root).canBeCorrect();
+    }
+
     /** Returns those of the {@linkplain #unsafeChangesSince unsafe changes} that give stored bytes another meaning. */
     public List<String> misreadingsOf(CodecLayout earlier) {
         return new LayoutChanges(earlier.root, root).misreadings();

@@ -28,6 +28,9 @@ final class LayoutChanges {
     private final Set<String> all = new LinkedHashSet<>();
     private final Set<String> misreadings = new LinkedHashSet<>();
 
+    /** The added or deleted constants, and the deleted records. They are safe as long as no node reads a value that it lacks. */
+    private final Set<String> conditional = new LinkedHashSet<>();
+
     /** The lowest version that the earlier release cannot have. */
     private final long next;
 
@@ -51,6 +54,15 @@ final class LayoutChanges {
 
     List<String> misreadings() {
         return List.copyOf(misreadings);
+    }
+
+    boolean canBeCorrect() {
+        return conditional.containsAll(all);
+    }
+
+    private void safeIfUnused(String change) {
+        all.add(change);
+        conditional.add(change);
     }
 
     private void misread(String change) {
@@ -188,7 +200,7 @@ final class LayoutChanges {
     private void compareVariant(LayoutNode record, LayoutNode before, LayoutNode now) {
         LayoutNode successor = now.child(record.label());
         if (successor == null) {
-            all.add(record.name() + " with " + record.label() + " was removed from " + now.name()
+            safeIfUnused(record.name() + " with " + record.label() + " was removed from " + now.name()
                     + ". Restore it with that tag, because stored values may contain it");
         } else if (!successor.name().equals(record.name()) && hasLeftATag(successor.name(), before, now)) {
             misread(successor.name() + " took " + record.label() + ", which belonged to " + record.name()
@@ -211,13 +223,13 @@ final class LayoutChanges {
     private void compareConstants(LayoutNode before, LayoutNode now) {
         for (LayoutNode constant : before.children()) {
             if (now.child(constant.label()) == null) {
-                all.add(now.name() + "." + constant.label()
+                safeIfUnused(now.name() + "." + constant.label()
                         + " was removed or renamed, but constants are stored by name. Restore it");
             }
         }
         for (LayoutNode constant : now.children()) {
             if (before.child(constant.label()) == null) {
-                all.add(now.name() + "." + constant.label() + " was added, and the earlier release cannot read it."
+                safeIfUnused(now.name() + "." + constant.label() + " was added, and the earlier release cannot read it."
                         + " Use it only in a record or component of a new version, or once that version is active");
             }
         }

@@ -28,7 +28,7 @@ public final class LayoutFiles {
      * neither has its rollback.
      */
     public static List<String> misreadings(CodecLayout from, CodecLayout to) {
-        return from.unsafeChangesSince(to).isEmpty() ? List.of() : to.misreadingsOf(from);
+        return from.canFollow(to) ? List.of() : to.misreadingsOf(from);
     }
 
     /**

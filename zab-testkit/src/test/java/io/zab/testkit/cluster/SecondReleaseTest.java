@@ -87,6 +87,39 @@ class SecondReleaseTest {
         record Ping() implements Superseded {}
     }
 
+    sealed interface Colored {
+        enum Color {
+            RED,
+            GREY
+        }
+
+        @Tag(1)
+        record Link(String parent, String child) implements Colored {}
+
+        @Tag(3)
+        record Paint(Color color) implements Colored {}
+
+        @Tag(9)
+        record Ping() implements Colored {}
+    }
+
+    /** Follows {@link Colored}. It reuses a name, adds a constant, and deletes a constant and a record that no log has. */
+    sealed interface Recolored {
+        enum Color {
+            RED,
+            BLUE
+        }
+
+        @Tag(1)
+        record OldLink(String parent, String child) implements Recolored {}
+
+        @Tag(value = 2, since = 2)
+        record Link(String parent, String child, Color color) implements Recolored {}
+
+        @Tag(3)
+        record Paint(Color color) implements Recolored {}
+    }
+
     private static final class Count implements TypedStateMachine<Object, Long> {
         private long commands;
 
@@ -146,8 +179,8 @@ class SecondReleaseTest {
 
     @SuppressWarnings("unchecked")
     private static Mount<Object, Long, Count> mountOf(Class<?> commands) {
-        return Mount.of(
-                1, "graph", commands == Superseded.class ? 2 : 1, (Codec<Object>) Codec.records(commands), new Count());
+        int version = commands == Superseded.class || commands == Recolored.class ? 2 : 1;
+        return Mount.of(1, "graph", version, (Codec<Object>) Codec.records(commands), new Count());
     }
 
     private void deploy(Class<?> commands, int id) {
@@ -266,6 +299,19 @@ class SecondReleaseTest {
         propose(2, new First.Link("c", "d")).join();
         deploy(First.class, 1);
 
+        assertThat(warnings).noneMatch(line -> line.contains("misread"));
+    }
+
+    @Test
+    void reusedNameBesideChangedConstantsBlocksNeitherTheLastOldNodeNorARollback() {
+        cluster.ids().forEach(id -> deploy(Colored.class, id));
+        deploy(Recolored.class, 1);
+        deploy(Recolored.class, 2);
+        cluster.awaitConverged();
+
+        assertThat(propose(3, new Colored.Link("b", "c")).join()).isEqualTo(2);
+        deploy(Colored.class, 2);
+        assertThat(propose(2, new Colored.Link("c", "d")).join()).isEqualTo(3);
         assertThat(warnings).noneMatch(line -> line.contains("misread"));
     }
 
