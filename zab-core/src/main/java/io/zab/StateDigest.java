@@ -19,12 +19,23 @@ public final class StateDigest {
     }
 
     /**
-     * Compares the bytes of a snapshot, which is the default. Equal states can write different bytes, so a node stops
-     * serving only if its snapshot has matched those of a majority before, and then differs in more than the order of its bytes.
-     * Any other difference only causes a warning, as does one in Java serialization or compressed bytes.
+     * Compares the bytes of a snapshot, which is the default. A difference only causes a warning, because equal states
+     * can write different bytes.
      */
     public static StateDigest ofSnapshot() {
         return SNAPSHOT;
+    }
+
+    /**
+     * Declares that equal states on the heap always write equal snapshots. The nodes treat it like
+     * {@code of(version, snapshot())}, but the testkit still compares the state machine's fields, and so finds one that the
+     * snapshot omits.
+     *
+     * @param version at least 1. Raise it when the snapshot has other bytes for the same state
+     * @throws IllegalArgumentException if the version is less than 1
+     */
+    public static StateDigest ofSnapshot(int version) {
+        return new StateDigest(checked(version), null);
     }
 
     /** Compares nothing. */
@@ -44,13 +55,17 @@ public final class StateDigest {
      * @throws IllegalArgumentException if the version is less than 1
      */
     public static StateDigest of(int version, Snapshot view) {
+        return new StateDigest(checked(version), Objects.requireNonNull(view, "view"));
+    }
+
+    private static int checked(int version) {
         if (version < 1) {
             throw new IllegalArgumentException("The digest has version " + version + ". Versions start at 1");
         }
-        return new StateDigest(version, Objects.requireNonNull(view, "view"));
+        return version;
     }
 
-    /** Returns the version that was passed to {@link #of}, or else 0. */
+    /** Returns the version that was passed to {@link #of} or {@link #ofSnapshot(int)}, or else 0. */
     public int version() {
         return version;
     }
@@ -58,9 +73,9 @@ public final class StateDigest {
     /**
      * Returns the view to compare, or null for {@link #none}.
      *
-     * @param snapshot the state machine's {@code snapshot} method, which only {@link #ofSnapshot} calls
+     * @param snapshot the state machine's {@code snapshot} method, which is called only for a digest from {@code ofSnapshot}
      */
     public @Nullable Snapshot view(Supplier<Snapshot> snapshot) {
-        return this == SNAPSHOT ? snapshot.get() : view;
+        return view == null && this != NONE ? snapshot.get() : view;
     }
 }

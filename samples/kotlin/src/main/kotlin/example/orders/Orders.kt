@@ -5,6 +5,7 @@ import io.zab.CommandRejectedException
 import io.zab.Mount
 import io.zab.Since
 import io.zab.Snapshot
+import io.zab.StateDigest
 import io.zab.Tag
 import io.zab.Transaction
 import io.zab.TypedStateMachine
@@ -38,6 +39,8 @@ class Orders : TypedStateMachine<Command, Int> {
         val copy = Saved(coupons.toMap())
         return Snapshot { Codec.records(Saved::class.java).write(copy, it) }
     }
+
+    override fun replicaDigest(): StateDigest = StateDigest.ofSnapshot(1) // equal states write equal bytes
 
     override fun restore(input: DataInputStream) {
         coupons = Codec.records(Saved::class.java).read(input).coupons.toSortedMap()

@@ -2,6 +2,7 @@ package example.cache;
 
 import io.zab.Codec;
 import io.zab.Snapshot;
+import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import java.io.DataInputStream;
@@ -41,6 +42,11 @@ final class Cache implements TypedStateMachine<Command, Boolean> {
     public Snapshot snapshot() {
         State copy = new State(new TreeMap<>(entries)); // apply continues while zab writes it
         return out -> STATE.write(copy, out);
+    }
+
+    @Override
+    public StateDigest replicaDigest() {
+        return StateDigest.ofSnapshot(1); // equal states write equal bytes, so a node that differs is wrong
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.CommandRejectedException;
 import io.zab.Mount;
 import io.zab.Snapshot;
+import io.zab.StateDigest;
 import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
@@ -53,6 +54,11 @@ final class Catalog implements TypedStateMachine<Catalog.Command, Catalog.State>
     public Snapshot snapshot() {
         State view = state;
         return out -> STATE.write(view, out);
+    }
+
+    @Override
+    public StateDigest replicaDigest() {
+        return StateDigest.ofSnapshot(1); // equal states write equal bytes, so a node that differs is wrong
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.CommandRejectedException;
 import io.zab.Mount;
 import io.zab.Snapshot;
+import io.zab.StateDigest;
 import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
@@ -54,6 +55,11 @@ final class Table implements TypedStateMachine<Table.Command, Boolean> {
     public Snapshot snapshot() {
         State copy = new State(new TreeMap<>(rows), sealed);
         return out -> STATE.write(copy, out);
+    }
+
+    @Override
+    public StateDigest replicaDigest() {
+        return StateDigest.ofSnapshot(1); // equal states write equal bytes, so a node that differs is wrong
     }
 
     @Override

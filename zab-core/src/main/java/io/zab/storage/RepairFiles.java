@@ -20,7 +20,7 @@ public final class RepairFiles {
     /** Begins the marker if no majority has decided. */
     public static final String DISPUTED = "disputed ";
 
-    /** Begins the marker if a majority has contradicted the node's snapshot. */
+    /** Begins a marker that version 0.16.0 wrote because the node's snapshot differed, which proves nothing. */
     public static final String SNAPSHOT = "snapshot ";
 
     private static final String FOLDER = "replaced";

@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Mount;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
+import io.zab.Storage;
 import io.zab.Transaction;
+import io.zab.ZabNodeBuilder;
 import io.zab.recipes.Coordination;
 import io.zab.sqlite.SqlMachine.Run;
 import io.zab.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +36,12 @@ class DifferentRowsTest {
     private TestCluster<Mount<Run, String, SqlMachine>> cluster;
 
     private TestCluster<?> start() {
+        return start((id, builder) -> {});
+    }
+
+    private TestCluster<?> start(BiConsumer<Integer, ZabNodeBuilder> settings) {
         cluster = TestCluster.start(3, (id, builder) -> {
+            settings.accept(id, builder);
             Mount<Run, String, SqlMachine> mount = Mount.of(1, "sql", 1, SqlMachine.CODEC, new SqlMachine(SCHEMA) {
                 @Override
                 protected String apply(Run run, Connection db, Transaction transaction) throws SQLException {
@@ -95,6 +105,23 @@ class DifferentRowsTest {
                     .containsExactly(3);
             cluster.node(1).admin().repair(PeerId.of(3), PeerId.of(1), WAIT).join();
             cluster.awaitReady(3);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void otherRowsKeepANodeSuspendedThatAnEarlierVersionMarkedForItsSnapshot(@TempDir Path data) throws IOException {
+        try (var unused = start((id, builder) -> builder.storage(Storage.directory(data.resolve(id.toString()))))) {
+            write("UPDATE t SET v = (NODE = 3)");
+            Path marker = data.resolve("3/diverged");
+            cluster.await("a scan has suspended node 3", WAIT, () -> Files.exists(marker));
+            cluster.stop(3);
+            Files.writeString(marker, "snapshot at 1:7, the nodes differ");
+
+            cluster.start(3);
+
+            assertThat(cluster.get(3).isSuspended()).isTrue();
+            assertThat(marker).exists();
         }
     }
 

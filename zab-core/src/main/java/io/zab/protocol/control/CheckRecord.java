@@ -37,8 +37,6 @@ public sealed interface CheckRecord extends Announcement {
      * @param code the sum of the mount's version and the digest of the empty state
      * @param agreed the last position at which the sender knows that all voters agreed
      * @param contents what {@code contentsHash} covers; a trailing byte, present only if stated
-     * @param rebuiltAt the first comparison since the sender's state was restored or replayed, or {@link Zxid#NONE} if it never was. It
-     *     trails {@link Contents#UNORDERED} only if {@code contentsHash} is the hash of the snapshot's bytes in any order (rule C17)
      */
     record Digest(
             Zxid position,
@@ -49,22 +47,8 @@ public sealed interface CheckRecord extends Announcement {
             long hash,
             long contentsHash,
             Zxid agreed,
-            Contents contents,
-            @Nullable Zxid rebuiltAt)
+            Contents contents)
             implements CheckRecord {
-        public Digest(
-                Zxid position,
-                int id,
-                String mount,
-                int version,
-                long code,
-                long hash,
-                long contentsHash,
-                Zxid agreed,
-                Contents contents) {
-            this(position, id, mount, version, code, hash, contentsHash, agreed, contents, null);
-        }
-
         public Digest(
                 Zxid position,
                 int id,
@@ -77,7 +61,7 @@ public sealed interface CheckRecord extends Announcement {
             this(position, id, mount, version, code, hash, contentsHash, agreed, Contents.UNSTATED);
         }
 
-        /** Returns whether the state machine has defined this digest. Equal states then have equal digests. */
+        /** Returns whether the state machine has defined this digest. Only such a digest can take a node out of service. */
         public boolean isOwnDigest() {
             return version > 0;
         }
@@ -145,9 +129,6 @@ public sealed interface CheckRecord extends Announcement {
             if (it.contents != Contents.UNSTATED) {
                 putTrailingBit(out.put(bit(it.contents.areRows())), it.contents == Contents.SCANNED);
             }
-            if (it.rebuiltAt != null) {
-                out.putLong(it.rebuiltAt.value());
-            }
         } else if (this instanceof Reported it) {
             out.put((byte) 5).putLong(it.position.value()).putInt(it.digests).put(bit(it.diverged));
             putTrailingBit(out, it.starting);
@@ -186,8 +167,7 @@ public sealed interface CheckRecord extends Announcement {
                             in.getLong(),
                             in.getLong(),
                             zxid(in),
-                            contents(in),
-                            in.remaining() < Long.BYTES ? null : zxid(in));
+                            contents(in));
                 case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0, trailingBit(in));
                 case 6 -> new Repair(PeerId.of(in.getInt()), PeerId.of(in.getInt()), in.getLong());
                 case 7 -> new Repaired(zxid(in), text(in));

@@ -30,10 +30,7 @@ final class ComparisonHistory {
     /** The differences between databases that the last scans have found. */
     final List<Difference> rowDifferences;
 
-    final SnapshotMatches snapshots;
-
     ComparisonHistory() {
-        snapshots = new SnapshotMatches();
         rowDifferences = List.of();
     }
 
@@ -42,7 +39,6 @@ final class ComparisonHistory {
         Predicate<PeerId> hasLeft =
                 node -> !done.kind.atStart() && !nextVoters.contains(node) && !done.hasReported(node);
         rowDifferences = done.rowDifferences();
-        snapshots = new SnapshotMatches(done.history.snapshots, done, hasLeft);
         excused.addAll(done.history.excused);
         excused.removeIf(pair -> hasLeft.test(pair.get(0)));
         done.digests.values().stream().filter(Comparison::isScanned).forEach(all -> excuse(done, all));

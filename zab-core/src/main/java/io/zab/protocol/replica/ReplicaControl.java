@@ -62,10 +62,6 @@ public final class ReplicaControl {
     private Standing standing;
     private volatile Phase phase = Phase.REPLAYING;
     private Comparison current = new Comparison(Zxid.NONE, ComparisonKind.DIGESTS, Collections.emptySet());
-
-    /** The first comparison that has outvoted this node's snapshot since its state was rebuilt, or null. */
-    private @Nullable Zxid outvotedAt;
-
     private long beganNanos;
     private boolean unpublished;
     private long hashNanos;
@@ -130,8 +126,7 @@ public final class ReplicaControl {
     /** Reports that a snapshot has replaced the state, and what is stored about the rows that the database has now. */
     public synchronized void restored(boolean rowsDiffer) {
         phase = Phase.REPLAYING;
-        outvotedAt = null;
-        mark = new StoredVerdict(mark.standing(), rowsDiffer, mark.snapshotDiffers());
+        mark = new StoredVerdict(mark.standing(), rowsDiffer);
     }
 
     /** Reports that the source's state has replaced this node's. */
@@ -147,7 +142,7 @@ public final class ReplicaControl {
             phase = isReplaying() ? Phase.REPLAYING : Phase.CAUGHT_UP;
             planner.onDoubt();
             endStartCheck(Standing.DISPUTED);
-            setMark(new StoredVerdict(standing, mark.rowsDiffer(), false), () -> evidence);
+            setMark(new StoredVerdict(standing, mark.rowsDiffer()), () -> evidence);
         }
     }
 
@@ -246,12 +241,9 @@ public final class ReplicaControl {
     private void onReported(PeerId from, Reported report, PeerMembers members) {
         current.add(from, report);
         boolean acts = phase == Phase.COMPARING && members.pendingVoters().isEmpty();
-        Verdicts verdicts = new Verdicts(current);
-        Standing next = acts ? actOn(verdicts) : mark.standing();
-        boolean snapshotDiffers =
-                next == Standing.SUSPENDED && (mark.snapshotDiffers() || (acts && isSnapshotOutvotedAgain(verdicts)));
+        Standing next = acts ? actOn(new Verdicts(current)) : mark.standing();
         setMark(
-                new StoredVerdict(next, current.rowsDiffer(self, mark.rowsDiffer()), snapshotDiffers),
+                new StoredVerdict(next, current.rowsDiffer(self, mark.rowsDiffer())),
                 () -> current.result(Collections.emptySet()).toString());
         if (phase != Phase.COMPARING) {
             return;
@@ -267,13 +259,10 @@ public final class ReplicaControl {
     /** Suspends or resumes this node, and returns the standing to store. */
     private Standing actOn(Verdicts verdicts) {
         Verdict own = verdicts.of(self);
-        if (outvotedAt == null && verdicts.isSnapshotOutvoted(self)) {
-            outvotedAt = current.position;
-        }
         if (isSuspended()) {
-            standing = verdicts.clears(self, mark.snapshotDiffers()) ? Standing.SERVING : standing;
+            standing = verdicts.clears(self) ? Standing.SERVING : standing;
             return standing;
-        } else if (own == Verdict.OUTVOTED && isProven(verdicts)) {
+        } else if (own == Verdict.OUTVOTED && current.kind.hashesContents()) {
             standing = Standing.SUSPENDED;
             return standing;
         } else if (own == Verdict.OUTVOTED) {
@@ -284,16 +273,6 @@ public final class ReplicaControl {
             return Standing.SERVING;
         }
         return mark.standing();
-    }
-
-    /** A digest alone may have changed while the state has not (rule C4). */
-    private boolean isProven(Verdicts verdicts) {
-        return (current.kind.hashesContents() && verdicts.isDigestOutvoted(self)) || isSnapshotOutvotedAgain(verdicts);
-    }
-
-    /** A snapshot that includes the time can be in the minority by chance (rule C17). */
-    private boolean isSnapshotOutvotedAgain(Verdicts verdicts) {
-        return outvotedAt != null && outvotedAt.isBefore(current.position) && verdicts.isSnapshotOutvoted(self);
     }
 
     private void onRepair(Repair request, Zxid position) {

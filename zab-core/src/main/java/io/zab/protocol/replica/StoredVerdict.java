@@ -7,8 +7,7 @@ import io.zab.protocol.control.Standing;
  *
  * @param standing {@code SUSPENDED}, {@code DISPUTED} if the dispute is about a database, or else {@code SERVING}
  * @param rowsDiffer whether a majority shares other rows (rule C12)
- * @param snapshotDiffers whether the node is suspended for a snapshot, so that only a matching one ends that (rule C17)
  */
-public record StoredVerdict(Standing standing, boolean rowsDiffer, boolean snapshotDiffers) {
-    public static final StoredVerdict NONE = new StoredVerdict(Standing.SERVING, false, false);
+public record StoredVerdict(Standing standing, boolean rowsDiffer) {
+    public static final StoredVerdict NONE = new StoredVerdict(Standing.SERVING, false);
 }

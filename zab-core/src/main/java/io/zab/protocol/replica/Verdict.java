@@ -12,7 +12,7 @@ enum Verdict {
     DOUBTFUL,
     /** The node is starting, and the serving voters agree with each other and contradict it, but they are no majority. */
     DISPUTED,
-    /** A majority contradicts its digest, its scanned rows or its snapshot. A digest needs the contents as proof, and a snapshot a second comparison. */
+    /** A majority contradicts a digest that its state machines define, or its scanned rows. Only a comparison of the contents proves that. */
     OUTVOTED;
 
     boolean isContradicted() {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <p>Invariant (rule C4): if the contents were hashed, a node is contradicted only by nodes whose contents differ from its own. Unless the
  * state is scanned, their own digests differ too. So equal replicas never contradict each other, even if a release has changed the digest.
- * {@link SnapshotMatches} decides about a state without its own digest. No comparison outvotes all voters that are in service.
+ * A state without its own digest outvotes no node. No comparison outvotes all voters that are in service.
  */
 final class Verdicts {
     private final Comparison comparison;
@@ -26,7 +26,7 @@ final class Verdicts {
     }
 
     Verdict of(PeerId node) {
-        if ((isDigestOutvoted(node) || isSnapshotOutvoted(node)) && !outvotesEveryVoter()) {
+        if (isOutvoted(node) && !outvotesEveryVoter()) {
             return Verdict.OUTVOTED;
         }
         if (matchesMajority(node)) {
@@ -55,19 +55,14 @@ final class Verdicts {
         return verdicts;
     }
 
-    /**
-     * Returns whether a suspended node may serve again. Only a comparison that could have shown its difference clears it.
-     *
-     * @param snapshotDiffered whether it was suspended for a snapshot
-     */
-    boolean clears(PeerId node, boolean snapshotDiffered) {
+    /** Returns whether a suspended node may serve again. Only a comparison that could have shown its difference clears it. */
+    boolean clears(PeerId node) {
         return of(node).endsSuspension()
-                && (comparison.kind.hashesContents() || ownDigests(node).noneMatch(Comparison::isScanned))
-                && (!snapshotDiffered || snapshotsMatchMajority(node));
+                && (comparison.kind.hashesContents() || ownDigests(node).noneMatch(Comparison::isScanned));
     }
 
     /** Returns whether a majority contradicts a digest that the node's state machines define, or its scanned rows. */
-    boolean isDigestOutvoted(PeerId node) {
+    private boolean isOutvoted(PeerId node) {
         return ownDigests(node)
                 .anyMatch(all -> comparison.equalSides(all).stream()
                         .anyMatch(side -> comparison.isMajority(side.stream()
@@ -85,43 +80,9 @@ final class Verdicts {
                 && own.contentsHash() != theirs.contentsHash();
     }
 
-    /** Returns whether a majority contradicts the node's snapshot of a state machine that defines no digest (rule C17). */
-    boolean isSnapshotOutvoted(PeerId node) {
-        return hasMajorityAgainst(node, comparison.history.snapshots::contradict);
-    }
-
-    private interface Objection {
-        boolean holds(PeerId node, Digest own, PeerId voter, Digest theirs);
-    }
-
-    private boolean hasMajorityAgainst(PeerId node, Objection objection) {
-        return snapshots(node).anyMatch(all -> {
-            Digest own = Objects.requireNonNull(all.get(node));
-            return Comparison.sides(all, Digest::contentsHash).stream()
-                    .anyMatch(side -> comparison.isMajority(side.stream()
-                            .filter(comparison::isInService)
-                            .filter(voter ->
-                                    objection.holds(node, own, voter, Objects.requireNonNull(all.get(voter))))));
-        });
-    }
-
-    private boolean snapshotsMatchMajority(PeerId node) {
-        return !comparison.kind.atStart()
-                && snapshots(node).allMatch(all -> {
-                    Digest own = Objects.requireNonNull(all.get(node));
-                    return isConfirming(all.keySet().stream()
-                            .filter(other -> SnapshotMatches.match(own, Objects.requireNonNull(all.get(other))))
-                            .toList());
-                });
-    }
-
-    /** Each voter may be wrong in another state machine. This uses no history, because the nodes remember different ones. */
+    /** Each voter may be wrong in another state machine. */
     private boolean outvotesEveryVoter() {
-        return comparison.voters.stream()
-                .filter(comparison::isInService)
-                .allMatch(voter -> isDigestOutvoted(voter)
-                        || hasMajorityAgainst(
-                                voter, (node, own, other, theirs) -> SnapshotMatches.differ(own, theirs)));
+        return comparison.voters.stream().filter(comparison::isInService).allMatch(this::isOutvoted);
     }
 
     /** Returns whether the serving voters share a digest that contradicts the starting node's. */
@@ -193,12 +154,8 @@ final class Verdicts {
                 && ownDigests(node)
                         .allMatch(all -> comparison.sides(all).stream()
                                 .filter(side -> side.contains(node))
-                                .anyMatch(this::isConfirming));
-    }
-
-    private boolean isConfirming(List<PeerId> side) {
-        return side.containsAll(comparison.voters)
-                || comparison.isMajority(side.stream().filter(comparison::isInService));
+                                .anyMatch(side -> side.containsAll(comparison.voters)
+                                        || comparison.isMajority(side.stream().filter(comparison::isInService))));
     }
 
     /**
@@ -239,13 +196,6 @@ final class Verdicts {
     private Stream<Map<PeerId, Digest>> ownDigests(PeerId node) {
         return comparison.digests.entrySet().stream()
                 .filter(entry -> entry.getKey().isOwnDigest())
-                .map(Map.Entry::getValue)
-                .filter(all -> all.containsKey(node));
-    }
-
-    private Stream<Map<PeerId, Digest>> snapshots(PeerId node) {
-        return comparison.digests.entrySet().stream()
-                .filter(entry -> !entry.getKey().isOwnDigest())
                 .map(Map.Entry::getValue)
                 .filter(all -> all.containsKey(node));
     }

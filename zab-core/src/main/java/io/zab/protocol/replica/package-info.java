@@ -1,5 +1,5 @@
 /**
- * Decides whether this node's state is right, by comparing it with the other replicas (rules C4 to C7 and C11 to C17). Internal, and as pure as
+ * Decides whether this node's state is right, by comparing it with the other replicas (rules C4 to C7 and C11 to C16). Internal, and as pure as
  * {@code io.zab.protocol}. The log is the same on all nodes, but a state machine that is not deterministic, a bad release or a bad disk can
  * still give one of them another state.
  *
@@ -12,16 +12,8 @@
  *   <li>the <em>writes</em> of a scanned database, as a running sum. A different sum only brings the next scan forward.
  * </ul>
  *
- * <p>A node is <em>outvoted</em> if a majority of the voters shares:
- *
- * <ul>
- *   <li>another own digest and, where they were hashed, other contents;
- *   <li>other rows of a scanned database, whatever its digest;
- *   <li>or another snapshot, if {@code SnapshotMatches} rules out that it is only written differently. The first such comparison makes the
- *       node ask for FULL, and the second suspends it.
- * </ul>
- *
- * <p>Any other difference is only reported.
+ * <p>A node is <em>outvoted</em> if a majority of the voters shares another own digest and, where they were hashed, other contents. For a
+ * scanned database, other rows suffice. Any other difference is only reported.
  *
  * <pre>
  *   kind        hashes    started by                         effect on an outvoted node
@@ -42,7 +34,7 @@
  *   SERVING     DISPUTED    Voters have applied a command that failed here with an exception.
  *   any         SUSPENDED   It is outvoted in a comparison of the contents. This outlasts a restart.
  *   DISPUTED    SERVING     A later comparison accepts its state, or it is repaired.
- *   SUSPENDED   SERVING     A majority has its digest, rows or snapshot again, or it is repaired.
+ *   SUSPENDED   SERVING     A majority has its digest or rows again, or it is repaired.
  * </pre>
  *
  * <p>Start with {@code ReplicaControl}, which follows the records and changes the standing. {@code Comparison} collects one comparison's

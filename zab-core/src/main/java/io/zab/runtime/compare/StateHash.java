@@ -13,12 +13,7 @@ public final class StateHash {
     private StateHash() {}
 
     public static long of(Snapshot view, ViewOutput.Check cancel) throws IOException {
-        return of(view, cancel, OutputStream.nullOutputStream());
-    }
-
-    /** Also passes the bytes to {@code copy}, because a view is written only once. */
-    static long of(Snapshot view, ViewOutput.Check cancel, OutputStream copy) throws IOException {
-        var low = new CheckedOutputStream(copy, new CRC32());
+        var low = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32());
         var high = new CheckedOutputStream(low, new CRC32C());
         ViewOutput.writeView(view, high, cancel, () -> {});
         return high.getChecksum().getValue() << 32 | low.getChecksum().getValue();

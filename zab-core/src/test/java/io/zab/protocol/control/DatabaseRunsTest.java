@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks rules C4, C12 to C14 and C17 on three replicas under generated restarts. {@code -Dzab.control.seeds} selects other seeds. */
+/** Checks rules C4 and C12 to C14 on three databases under generated restarts. {@code -Dzab.control.seeds} selects other seeds. */
 class DatabaseRunsTest {
     private ModelCluster cluster;
     private PeerId first;
@@ -130,59 +130,6 @@ class DatabaseRunsTest {
 
         cluster.running.get(second).announce(new CheckRecord.Repair(first, second, 0));
         await("all serve", this::serves);
-    }
-
-    @Test
-    void heapStateThatGoesWrongAfterAMatchStaysSuspendedThroughAnyRestartUntilItsRepair() {
-        forEachSeed(Contents.UNORDERED, () -> {
-            disturb(List.of(first, second, third), () -> {});
-            run(10);
-            replica(second).compare(false);
-            run(10);
-            cluster.directory(first).corrupt = true;
-            replica(second).compare(false);
-            await("the node is suspended", id -> replica(first).control.isSuspended());
-
-            staysSuspendedUntilItsRepair();
-        });
-    }
-
-    @Test
-    void snapshotThatDiffersInOnlyOneComparisonSuspendsNoNode() {
-        forEachSeed(Contents.UNORDERED, () -> {
-            replica(second).compare(false);
-            run(10);
-            cluster.directory(first).format = 1;
-            replica(second).compare(true);
-            await("a difference", id -> reports(id, 1));
-            cluster.directory(first).format = 0;
-            run(10);
-
-            assertThat(cluster.voters).allMatch(this::serves);
-        });
-    }
-
-    @Test
-    void restartsThatChangeHowASnapshotIsWrittenSuspendNoNode() {
-        forEachSeed(Contents.UNORDERED, () -> {
-            replica(second).compare(false);
-            run(10);
-            cluster.directory(first).format = 1;
-            restart(first);
-            run(100);
-            cluster.faulty = true;
-            for (int round = 0; round < 30; round++) {
-                PeerId id = PeerId.of(1 + cluster.random.nextInt(3));
-                if (cluster.random.nextBoolean()) {
-                    cluster.directory(id).format = cluster.random.nextInt(2);
-                    restart(id);
-                } else {
-                    replica(id).compare(cluster.random.nextBoolean());
-                }
-                run(cluster.random.nextInt(8));
-                assertThat(cluster.voters).noneMatch(any -> replica(any).control.isSuspended());
-            }
-        });
     }
 
     @ParameterizedTest

@@ -45,9 +45,6 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         /** Changes the digest, but not the rows. */
         int otherChecksum;
 
-        /** Changes the bytes of a snapshot, but not the state. */
-        int format;
-
         boolean corrupt;
 
         /** The voters when the list was last edited, until the node sees others. */

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a {@link ModelNode}, which may be corrupt or have other rows. It drives {@link ReplicaControl}, and checks rules C4 and C17. */
+/** The state of a {@link ModelNode}, which may be corrupt or have other rows. It drives {@link ReplicaControl}, and checks rule C4. */
 final class ModelReplica implements ReplicaEffects {
     final ReplicaControl control;
     private final ModelCluster cluster;
@@ -32,7 +32,6 @@ final class ModelReplica implements ReplicaEffects {
     private boolean preparing;
     private ComparisonKind next = ComparisonKind.DIGESTS;
     int fullScans;
-    private @Nullable Zxid rebuiltAt;
 
     ModelReplica(ModelCluster cluster, ModelNode node) {
         this.cluster = cluster;
@@ -90,10 +89,6 @@ final class ModelReplica implements ReplicaEffects {
         hashes++;
         fullScans += kind.hashesContents() ? 1 : 0;
         long state = directory.corrupt ? -position.value() : position.value();
-        if (cluster.contents == CheckRecord.Contents.UNORDERED) {
-            reportSnapshot(position, kind, standing, state);
-            return;
-        }
         node.announce(new CheckRecord.Digest(
                 position,
                 0,
@@ -105,26 +100,6 @@ final class ModelReplica implements ReplicaEffects {
                 Zxid.NONE,
                 cluster.contents));
         scans.execute(() -> node.announce(new CheckRecord.Reported(position, 1, standing)));
-    }
-
-    /** Each process may write its entries in another order, and in another format. */
-    private void reportSnapshot(Zxid position, ComparisonKind kind, Standing standing, long state) {
-        if (!kind.atStart()) {
-            rebuiltAt = rebuiltAt == null ? position : rebuiltAt;
-            long bytes = state + directory.format;
-            node.announce(new CheckRecord.Digest(
-                    position,
-                    0,
-                    "",
-                    0,
-                    0,
-                    3 * bytes + cluster.random.nextInt(2),
-                    bytes,
-                    Zxid.NONE,
-                    cluster.contents,
-                    rebuiltAt));
-        }
-        node.announce(new CheckRecord.Reported(position, kind.atStart() ? 0 : 1, standing));
     }
 
     @Override
@@ -141,9 +116,7 @@ final class ModelReplica implements ReplicaEffects {
     public void storeMark(StoredVerdict before, StoredVerdict mark, String evidence) {
         cluster.trace("mark " + node.id + " with " + mark + " " + evidence);
         if (control.isSuspended() != (before.standing() == Standing.SUSPENDED)) {
-            assertThat(isWrong())
-                    .as("rules C4 and C17: node %s is wrong", node.id)
-                    .isEqualTo(control.isSuspended());
+            assertThat(isWrong()).as("rule C4: node %s is wrong", node.id).isEqualTo(control.isSuspended());
         }
         directory.mark = mark;
     }
@@ -172,7 +145,6 @@ final class ModelReplica implements ReplicaEffects {
         cluster.trace("repair " + node.id);
         directory.corrupt = cluster.directory(request.source()).corrupt;
         directory.otherRows = cluster.directory(request.source()).otherRows;
-        rebuiltAt = null;
         control.repaired();
         node.announce(new CheckRecord.Repaired(position, ""));
     }

@@ -214,62 +214,15 @@ class ComparisonTest {
         assertThat(new Verdicts(comparison).of(THIRD)).isEqualTo(Verdict.SNAPSHOT_DIFFERS);
     }
 
-    private void snapshot(int node, int mount, long version, long bytes) {
-        Zxid at = comparison.position;
-        comparison.add(
-                PeerId.of(node),
-                new Digest(at, mount, "m", 0, version, node, bytes, Zxid.NONE, Contents.UNORDERED, Zxid.NONE));
-        setStanding(node, Standing.SERVING);
-    }
-
-    private void compareSnapshots(long... bytes) {
-        nextComparison();
-        for (int i = 0; i < bytes.length; i++) {
-            snapshot(i + 1, 1, 1, bytes[i]);
-        }
-    }
-
-    @Test
-    void onlyAMajorityOutvotesASnapshotWithOtherBytes() {
-        compareSnapshots(7, 7, 7);
-        assertThat(outvoted()).isEmpty();
-        compareSnapshots(7, 7, 8);
-        assertThat(outvoted()).containsExactly(THIRD);
-        compareSnapshots(7, 9, 8);
-        assertThat(outvoted()).isEmpty();
-    }
-
-    @Test
-    void snapshotOfAnotherMountVersionIsNotOutvoted() {
-        compareSnapshots(7, 7);
-        snapshot(3, 1, 2, 8);
-        assertThat(outvoted()).isEmpty();
-    }
-
-    @Test
-    void nodesThatStateNoRebuildFormNoMajorityAgainstASnapshot() {
-        report(1, 0, 1, 7, 0);
-        report(2, 0, 1, 7, 0);
-        comparison.add(
-                THIRD, new Digest(comparison.position, 1, "sum", 0, 1, 8, 8, Zxid.NONE, Contents.UNORDERED, Zxid.NONE));
-        setStanding(3, Standing.SERVING);
-        assertThat(outvoted()).isEmpty();
-    }
-
-    @Test
-    void differenceThatHasVanishedByItselfExcusesLaterOnes() {
-        compareSnapshots(7, 8, 9);
-        compareSnapshots(7, 7, 9);
-        compareSnapshots(7, 7, 9);
-        assertThat(outvoted()).isEmpty();
-    }
-
     @ParameterizedTest
     @CsvSource({"2, 2", "3, 0"})
     void votersThatAreWrongInDifferentMountsAreOutvotedUnlessAllAre(int mounts, int expected) {
         for (int mount = 1; mount <= mounts; mount++) {
             for (int node = 1; node <= 3; node++) {
-                snapshot(node, mount, 1, node == mount ? 8 : 7);
+                long hash = node == mount ? 8 : 7;
+                comparison.add(
+                        PeerId.of(node), new Digest(comparison.position, mount, "m", 1, 1, hash, hash, Zxid.NONE));
+                setStanding(node, Standing.SERVING);
             }
         }
         assertThat(outvoted()).hasSize(expected);

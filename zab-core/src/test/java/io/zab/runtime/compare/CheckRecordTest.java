@@ -38,9 +38,6 @@ class CheckRecordTest {
         String digest = "04 0000000400000002 00000001 00 00000002" + "00".repeat(24) + "0000000400000002";
         assertBytes(new CheckRecord.Digest(at, 1, "", 2, 0, 0, 0, at, CheckRecord.Contents.UNORDERED), digest + "00");
         assertBytes(new CheckRecord.Digest(at, 1, "", 2, 0, 0, 0, at, CheckRecord.Contents.ROWS), digest + "01");
-        assertBytes(
-                new CheckRecord.Digest(at, 1, "", 2, 0, 0, 0, at, CheckRecord.Contents.UNORDERED, at),
-                digest + "00 0000000400000002");
         assertBytes(new CheckRecord.Reported(at, 2, true, false), "05 0000000400000002 00000002 01");
         assertBytes(new CheckRecord.Reported(at, 2, false, true), "05 0000000400000002 00000002 00 01");
         assertBytes(new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3), "06 00000001 00000002 0000000000000003");
@@ -69,13 +66,16 @@ class CheckRecordTest {
     }
 
     @Test
-    void unorderedHashCoversTheCountOfEachByte() throws IOException {
-        UnorderedHash hash = new UnorderedHash();
-        hash.write(new byte[] {1, 0, 1});
+    void digestWithTheTrailingZxidOfVersion016IsRead() {
+        Zxid at = new Zxid(0x4_0000_0002L);
+        var digest = new CheckRecord.Digest(at, 1, "m", 0, 1, 7, 8, at, CheckRecord.Contents.UNORDERED);
+        byte[] bytes = digest.encode();
+        ByteBuffer longer = ByteBuffer.allocate(bytes.length + Long.BYTES)
+                .put(bytes)
+                .putLong(-1L >>> 1)
+                .flip();
 
-        byte[] counts =
-                ByteBuffer.allocate(256 * Long.BYTES).putLong(1).putLong(2).array();
-        assertThat(hash.value()).isEqualTo(StateHash.of(out -> out.write(counts), () -> {}));
+        assertThat(CheckRecord.decode(longer)).isEqualTo(digest);
     }
 
     @Test

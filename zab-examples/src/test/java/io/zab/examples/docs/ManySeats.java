@@ -57,6 +57,6 @@ class ManySeats implements TypedStateMachine<ManySeats.Command, Integer> {
 
     @Override
     public StateDigest replicaDigest() {
-        return StateDigest.of(1, snapshot()); // the map is sorted, so equal states write equal bytes
+        return StateDigest.ofSnapshot(2); // sorted, but in another order than the tutorial's version 1
     }
 }

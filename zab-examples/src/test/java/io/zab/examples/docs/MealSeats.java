@@ -58,6 +58,6 @@ class MealSeats implements TypedStateMachine<MealSeats.Command, Integer> {
 
     @Override
     public StateDigest replicaDigest() {
-        return StateDigest.of(1, snapshot());
+        return StateDigest.ofSnapshot(2);
     }
 }

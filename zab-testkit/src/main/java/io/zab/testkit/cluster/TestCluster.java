@@ -407,7 +407,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * machine has a transient field or its own digest.
      *
      * <p>A state machine's own {@linkplain io.zab.ComparableState#replicaDigest digest} decides, so state that it omits
-     * is not checked. Without one, the fields are compared recursively, which also finds a field that the snapshot
+     * is not checked. With a digest from {@code StateDigest.ofSnapshot}, the fields are compared recursively, which also finds a field that the snapshot
      * omits. That ignores the order of maps and sets, lambdas, loggers, and JDK types other than values and collections.
      * Mark caches and other local fields as {@code transient}.
      *

@@ -39,7 +39,7 @@ public final class CapturedState {
     /** Receives a snapshot that has the bytes of this one in another order. */
     private final Consumer<byte[]> onReordered;
 
-    /** Captures the state machine's own digest, or else its fields. A database is also compared by its snapshot. */
+    /** Captures the state machine's digest, and its fields if that digest is its snapshot. A database is also compared by its snapshot. */
     public CapturedState(Replica replica, ReorderWarning warning) {
         restorable = Bytes.written(replica.snapshot().get());
         byte[] written = contentsOf(replica, restorable);
@@ -48,13 +48,12 @@ public final class CapturedState {
         Class<?> type = replica.machine().getClass();
         onReordered = other -> warning.report(type, written, other);
         StateDigest chosen = replica.machine().replicaDigest();
-        Snapshot view = chosen.view(() -> out -> out.write(written));
+        Snapshot whole = out -> out.write(written);
+        Snapshot view = chosen.view(() -> whole);
         digestVersion = chosen.version();
         digest = view == null ? null : Bytes.written(view);
         onDisk = replica.isOnDisk();
-        fields = onDisk || view == null || digestVersion > 0 || replica.isBuiltIn()
-                ? null
-                : StateFields.of(replica.machine());
+        fields = onDisk || !whole.equals(view) || replica.isBuiltIn() ? null : StateFields.of(replica.machine());
     }
 
     /** Wraps a digest that the caller has computed. The result has no snapshot. */
@@ -149,12 +148,12 @@ public final class CapturedState {
         if (digest == null || other.digest == null || digestVersion != other.digestVersion) {
             return null;
         }
-        if (fields == null || other.fields == null) {
-            return hasSameDigest(other) ? null : "the digests differ: " + Bytes.difference(digest, other.digest);
-        }
-        String field = fields.difference(other.fields);
+        String field = fields == null || other.fields == null ? null : fields.difference(other.fields);
         if (field != null) {
             return field + FIELD_ADVICE;
+        }
+        if (digestVersion > 0 || fields == null || other.fields == null) {
+            return hasSameDigest(other) ? null : "the digests differ: " + Bytes.difference(digest, other.digest);
         }
 
         // Only the snapshots show the state in unreadable fields. A hash table may write it in any order.

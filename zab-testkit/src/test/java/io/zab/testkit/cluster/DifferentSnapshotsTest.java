@@ -1,134 +1,110 @@
 package io.zab.testkit.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.zab.Codec;
 import io.zab.Mount;
-import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.Snapshot;
+import io.zab.StateDigest;
+import io.zab.Storage;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.ObjectOutputStream;
-import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.zip.DeflaterOutputStream;
-import java.util.zip.GZIPOutputStream;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
-/** Tests which differences of the default digest suspend a node (rule C17). Node 4 is an observer. */
+/** Tests that different snapshots are only reported, unless the state machine declares them as its digest. */
 @Tag("integration")
 @Timeout(300)
 class DifferentSnapshotsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
-    /** How node 3 writes an equal state differently. */
-    enum Form {
-        ORDER,
-        GZIP,
-        ZLIB,
-        SERIALIZED,
-        CAPACITY_AFTER_RESTORE,
-        NEW_RELEASE
-    }
-
-    private volatile Form form = Form.ORDER;
-    private volatile boolean upgraded;
-    private volatile int wrongNode;
-
-    private final class Deposits implements TypedStateMachine<Long, Long> {
+    private final class Account implements TypedStateMachine<Long, Long> {
         private final int node;
-        private final boolean newFormat = upgraded;
-        private final List<Long> amounts = new ArrayList<>();
-        private boolean restored;
+        private final boolean hasDigest = withDigest;
+        private long balance;
 
-        Deposits(int node) {
+        Account(int node) {
             this.node = node;
         }
 
         @Override
         public Long apply(Long amount, Transaction transaction) {
-            amounts.add(node == wrongNode ? amount - 100 : amount);
-            return amount;
+            balance += amount;
+            return balance;
         }
 
         @Override
         public Snapshot snapshot() {
-            List<Long> copy = new ArrayList<>(amounts);
-            if (node == 3) {
-                Collections.reverse(copy);
-            }
-            boolean padded = newFormat || (restored && form == Form.CAPACITY_AFTER_RESTORE);
+            long view = balance;
+            boolean padded = node == paddingNode && view != 0;
             return out -> {
-                Codec.bytes().write(padded ? new byte[1] : encode(copy), out);
-                out.writeInt(copy.size());
-                for (long amount : copy) {
-                    out.writeLong(amount);
-                }
+                out.writeLong(view);
+                out.writeUTF(padded ? "padding" : "");
             };
-        }
-
-        private byte[] encode(List<Long> copy) throws IOException {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            try (OutputStream out = switch (form) {
-                case GZIP -> new GZIPOutputStream(bytes);
-                case ZLIB -> new DeflaterOutputStream(bytes);
-                case SERIALIZED -> new ObjectOutputStream(bytes);
-                default -> bytes;
-            }) {
-                if (out instanceof ObjectOutputStream objects) {
-                    // Equal strings are written once only if they are one object.
-                    objects.writeObject(new String[] {"open", node == 3 ? new String("open".toCharArray()) : "open"});
-                }
-                for (long amount : copy) {
-                    out.write(Long.toString(amount).getBytes(UTF_8));
-                }
-            }
-            return bytes.toByteArray();
         }
 
         @Override
         public void restore(DataInputStream in) throws IOException {
-            restored = true;
-            Codec.bytes().read(in);
-            amounts.clear();
-            for (int left = in.readInt(); left > 0; left--) {
-                amounts.add(in.readLong());
-            }
+            balance = in.readLong();
+            in.readUTF();
+        }
+
+        @Override
+        public StateDigest replicaDigest() {
+            return hasDigest ? StateDigest.ofSnapshot(1) : StateDigest.ofSnapshot();
         }
     }
 
-    private final TestCluster<Mount<Long, Long, Deposits>> cluster = TestCluster.start(3, (id, builder) -> {
-        var mount = Mount.of(1, "deposits", 1, Codec.longs(), new Deposits(id));
-        builder.dynamicMembership().mount(mount);
-        return mount;
-    });
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            lines.add(event.getFormattedMessage());
+        }
+    };
+
+    @TempDir
+    private Path data;
+
+    private volatile boolean withDigest;
+    private volatile int paddingNode = 3;
+    private TestCluster<Mount<Long, Long, Account>> cluster;
+
+    private void startAndDeposit() {
+        appender.start();
+        logger.addAppender(appender);
+        cluster = TestCluster.start(3, (id, builder) -> {
+            var mount = Mount.of(1, "account", 1, Codec.longs(), new Account(id));
+            builder.storage(Storage.directory(data.resolve(String.valueOf(id)))).mount(mount);
+            return mount;
+        });
+        cluster.get(1).propose(100L, WAIT).join();
+        cluster.awaitConverged();
+    }
 
     @AfterEach
     void close() {
+        logger.detachAppender(appender);
         cluster.close();
-    }
-
-    private void deposit(long... amounts) {
-        for (long amount : amounts) {
-            cluster.get(1).propose(amount, WAIT).join();
-        }
-        cluster.awaitConverged();
     }
 
     private ReplicaComparison compare() {
@@ -137,81 +113,65 @@ class DifferentSnapshotsTest {
         return result;
     }
 
-    private List<Integer> suspended() {
-        return cluster.ids().stream()
-                .filter(id -> cluster.get(id).isSuspended())
-                .toList();
+    private long balanceOn(int node) {
+        return cluster.get(node).read(account -> account.balance).join();
     }
 
-    private void restartFromSnapshot(int node) {
-        cluster.node(node).admin().takeSnapshot(WAIT).join();
-        cluster.restart(node);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void equalStateThatIsWrittenDifferentlyKeepsServing(Form chosen) {
-        form = chosen;
-        deposit(1_234, 567_890, 31_415_926);
-        upgraded = form == Form.NEW_RELEASE;
-        if (upgraded) {
-            cluster.restart(3);
-        } else if (form == Form.CAPACITY_AFTER_RESTORE) {
-            restartFromSnapshot(3);
-        }
-        cluster.awaitReady(3);
+    @Test
+    void equalStateThatIsWrittenDifferentlyIsReportedAndKeepsServing() {
+        startAndDeposit();
 
         for (int i = 0; i < 3; i++) {
             assertThat(compare().differingFrom(PeerId.of(1))).containsExactly(PeerId.of(3));
-            assertThat(suspended()).isEmpty();
+            assertThat(cluster.ids()).noneMatch(id -> cluster.get(id).isSuspended());
         }
+        assertThat(balanceOn(3)).isEqualTo(100);
     }
 
     @Test
-    void wrongVoterIsSuspendedThroughARestartUntilItsRepair() {
-        wrongNode = 2;
-        deposit(10_000, 20_000);
+    void snapshotThatIsDeclaredAsTheDigestSuspendsTheNodeThatDiffers() {
+        withDigest = true;
+        startAndDeposit();
 
         compare();
 
-        cluster.await("a suspension", WAIT, () -> suspended().equals(List.of(2)));
-        assertThatThrownBy(cluster.get(2).read(deposits -> deposits.amounts.get(0))::join)
-                .hasCauseInstanceOf(NotAppliedException.class);
-        restartFromSnapshot(2);
-        cluster.await(() -> compare().checked().size() == 3);
-        assertThat(suspended()).containsExactly(2);
-
-        cluster.node(1).admin().repair(PeerId.of(2), PeerId.of(1), WAIT).join();
-        assertThat(cluster.get(2).read(deposits -> deposits.amounts.get(0)).join())
-                .isEqualTo(10_000);
-    }
-
-    @Test
-    void suspendedVoterServesAgainOnceACorrectReleaseHasReplayedItsLog() {
-        wrongNode = 2;
-        deposit(10_000);
-        compare();
-        cluster.await("a suspension", WAIT, () -> suspended().equals(List.of(2)));
-
-        wrongNode = 0;
-        cluster.restart(2);
-
-        cluster.awaitReady(2);
+        cluster.await("a suspension", WAIT, () -> cluster.get(3).isSuspended());
+        assertThat(balanceOn(1)).isEqualTo(100);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void restoredNodeIsSuspendedIfItGoesWrongAfterAMatch(int node) {
-        cluster.awaitReady(cluster.addObserver());
-        deposit(10_000);
-        restartFromSnapshot(node);
-        cluster.awaitReady(node);
+    @ValueSource(booleans = {false, true})
+    void warningAfterARestoreNamesASnapshotThatDoesNotCopyItsState(boolean digest) {
+        withDigest = digest;
+        paddingNode = 0;
+        startAndDeposit();
+        cluster.node(3).admin().takeSnapshot(WAIT).join();
+        cluster.restart(3);
+        cluster.awaitReady(3);
+
+        paddingNode = 3;
         compare();
 
-        wrongNode = node;
-        deposit(20_000);
-        compare();
+        cluster.await(() -> lines.stream().anyMatch(line -> line.contains("replicas differ")));
+        assertThat(lines)
+                .filteredOn(line -> line.contains("replicas differ"))
+                .allMatch(line -> line.contains("snapshot() copies its state"));
+    }
 
-        cluster.await("a suspension", WAIT, () -> suspended().equals(List.of(node)));
+    /** No majority could confirm a digest that only the upgraded node has. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeThatAnEarlierVersionSuspendedForItsSnapshotServesAfterItsStart(boolean addsDigest) throws IOException {
+        startAndDeposit();
+        cluster.stop(3);
+        Path marker = Files.writeString(data.resolve("3/diverged"), "snapshot at 1:7, the nodes differ");
+
+        withDigest = addsDigest;
+        cluster.start(3);
+
+        assertThat(cluster.get(3).isSuspended()).isFalse();
+        cluster.awaitReady(3);
+        assertThat(balanceOn(3)).isEqualTo(100);
+        assertThat(marker).doesNotExist();
     }
 }

@@ -130,6 +130,27 @@ class ReplicaChecksTest {
     }
 
     @Test
+    void snapshotThatIsDeclaredAsTheDigestHidesNoOmittedField() {
+        try (var cluster = TestCluster.start(1, builder -> {
+            var tally = new Tally(Bug.SNAPSHOT_OMITS, 16, any -> StateDigest.ofSnapshot(1));
+            var mount = Mount.of(1, "tally", 1, Codec.longs(), tally);
+            builder.mount(mount);
+            return mount;
+        })) {
+            cluster.get(1).propose(2L).join();
+
+            assertThatThrownBy(cluster::assertStateSurvivesRestore).hasMessageContaining("this.last is 2 and 0");
+        }
+    }
+
+    @Test
+    void snapshotThatIsDeclaredAsTheDigestMustHaveOneOrder() {
+        try (var cluster = start(Bug.NONE, tally -> StateDigest.ofSnapshot(1))) {
+            assertThatThrownBy(cluster::assertReplicasAgree).hasMessageContaining("the digests differ");
+        }
+    }
+
+    @Test
     void findsARandomApply() {
         try (var cluster = start(Bug.RANDOM, DEFAULT)) {
             assertThatThrownBy(cluster::assertReplicasAgree)
