@@ -18,7 +18,7 @@ final class MonitorSettings {
                 .isEmpty();
         boolean admin = enabled == null ? placed : !enabled.isFalse();
         if (enabled != null && !admin) {
-            settings.matching("admin\\.(forceHttps|needClientAuth|portUnification)")
+            settings.ignore("admin\\.(forceHttps|needClientAuth|portUnification)")
                     .forEach(key -> warnings.add(key.name() + " has no effect, because the admin server is off"));
         }
         Setting url = admin ? settings.nonEmpty("admin.commandURL") : null;

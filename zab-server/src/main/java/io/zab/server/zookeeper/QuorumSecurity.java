@@ -46,7 +46,7 @@ final class QuorumSecurity {
         sslQuorum = settings.flag("sslQuorum", false);
         unified = settings.isOn("portUnification");
         fipsMode = settings.get("fips-mode") == null || settings.isOn("fips-mode");
-        hasKeys = !settings.matching(KEYS).isEmpty();
+        hasKeys = !(sslQuorum || unified ? settings.matching(KEYS) : settings.ignore(KEYS)).isEmpty();
         saslKeys = Stream.of("enableSasl", "learnerRequireSasl", "serverRequireSasl")
                 .map(key -> "quorum.auth." + key)
                 .filter(settings::isOn)

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Settings {
     private static final String PREFIX = "zookeeper.";
+
+    private static final Pattern WRITTEN_PREFIX = Pattern.compile("(?i)^(-D)?zookeeper\\.");
 
     /** The system properties that lack the prefix. */
     private static final Pattern UNPREFIXED = Pattern.compile(
@@ -48,6 +51,11 @@ public final class Settings {
             String text = COMMENT.matcher(TextFiles.clean(raw)).replaceFirst("").strip();
             Matcher quoted = QUOTED.matcher(text);
             return quoted.matches() ? quoted.group(1).strip() : text;
+        }
+
+        /** Returns this setting as if the file had it without the prefix of the system properties. */
+        Setting withoutPrefix() {
+            return new Setting(WRITTEN_PREFIX.matcher(key).replaceFirst(""), name, raw);
         }
 
         /** Returns the distinct items of a list with commas. */
@@ -197,8 +205,16 @@ public final class Settings {
     }
 
     List<Setting> matching(String keys) {
-        List<Setting> found =
-                all.values().stream().filter(each -> each.key().matches(keys)).toList();
+        return select(each -> each.key().matches(keys));
+    }
+
+    /** Like {@link #matching}, for the keys of a feature that is off. They have no effect with the prefix either. */
+    List<Setting> ignore(String keys) {
+        return select(each -> each.withoutPrefix().key().matches(keys));
+    }
+
+    private List<Setting> select(Predicate<Setting> wanted) {
+        List<Setting> found = all.values().stream().filter(wanted).toList();
         found.forEach(each -> get(each.key()));
         return found;
     }
@@ -233,7 +249,7 @@ public final class Settings {
     /** Returns the key that was asked for and differs from this one only in case, the prefix or a typo, or null. */
     @Nullable
     String intended(String key) {
-        String typed = key.toLowerCase(Locale.ROOT).replaceFirst("^(-d)?zookeeper\\.", "");
+        String typed = WRITTEN_PREFIX.matcher(key).replaceFirst("").toLowerCase(Locale.ROOT);
         return read.stream()
                 .filter(known -> Suggestions.isOneEditApart(typed, known.toLowerCase(Locale.ROOT)))
                 .findFirst()

@@ -92,6 +92,9 @@ final class UnusedSettings {
             TextFiles.requireDecoded(setting.name(), setting.key());
             String objection = objection(setting, settings);
             if (objection != null) {
+                objection = objection(setting.withoutPrefix(), settings);
+            }
+            if (objection != null) {
                 refused.add("  " + name + ": " + objection);
             } else if (setting.key().endsWith(WITHOUT_EFFECT)) {
                 warnings.add(name + " has no effect in ZooKeeper 3.9.5 or in zab."

@@ -79,7 +79,7 @@ public final class ZooConfig {
         tls = secureAddress == null && !unifiedPort
                 ? null
                 : TlsStores.forClients(unifiedPort ? "client.portUnification" : "secureClientPort", settings, warnings);
-        if (tls == null && !settings.matching(TlsStores.KEYS).isEmpty()) {
+        if (tls == null && !settings.ignore(TlsStores.KEYS).isEmpty()) {
             warnings.add(
                     "secureClientPort is not set, so the ssl.* keys have no effect and clients connect without TLS");
         }

@@ -322,6 +322,33 @@ class ZooConfigTest {
         assertThat(config.security.requiredSchemes).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sasl.client=true",
+                "sasl.clientconfig=Client",
+                "client.secure=true",
+                "digest.enabled=false",
+                "ssl.hostnameVerification=false",
+                "ssl.crl=false",
+                "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+                "ssl.keyStore.location=client.jks",
+                "ssl.quorum.keyStore.password=secret",
+                "admin.forceHttps=true"
+            })
+    void keyThatIsIgnoredWithoutThePrefixIsIgnoredWithIt(String line) throws IOException {
+        ZooConfig plain = read(PORT, "admin.enableServer=false", line);
+
+        assertThat(read(PORT, "admin.enableServer=false", "zookeeper." + line).warnings)
+                .hasSameSizeAs(plain.warnings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ssl.crl=true", "sslQuorum=true", "authProvider.1=my.Provider", "superUser.1=ann"})
+    void prefixedKeyThatWouldProtectTheServerIsRefused(String line) {
+        assertRefused(PORT, "zookeeper." + line).hasMessageContaining("zookeeper." + line.replaceFirst("=.*", ""));
+    }
+
     @Test
     void mapsIdsOutsideZabsRange() throws IOException {
         write("myid", "0");
