@@ -87,7 +87,8 @@ public final class Standalone {
         if (quarantine != null && node.admin().clusterId() == null) {
             throw new DataDirectoryException("The node's files were corrupt or rolled back, and are now in the folder "
                     + quarantine + " of its data directory. A standalone node has no peer to copy the state from."
-                    + " Restore a backup into a new directory, or use a new directory to start without data");
+                    + " Run \"zab salvage\" (Backups.salvageUpTo) on that folder and restore the result, or restore a backup."
+                    + " Only to start without that data, use a new directory");
         }
     }
 

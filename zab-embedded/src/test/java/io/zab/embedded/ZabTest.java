@@ -115,7 +115,7 @@ class ZabTest {
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(() -> Zab.standalone(directory))
                     .isInstanceOf(DataDirectoryException.class)
-                    .hasMessageContainingAll("quarantine/1", "Restore a backup");
+                    .hasMessageContainingAll("quarantine/1", "zab salvage", "restore a backup");
         }
     }
 }

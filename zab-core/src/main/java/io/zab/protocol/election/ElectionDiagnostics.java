@@ -187,7 +187,7 @@ final class ElectionDiagnostics {
         return unconfigured && context.replacesCorrupt
                 ? ". This peer's directory was corrupt or rolled back, and its files were moved to its "
                         + "quarantine folder. It cannot bootstrap a new cluster and must catch up from a peer that "
-                        + "has data"
+                        + "has data. If none has, run \"zab salvage\" (Backups.salvageUpTo) on the quarantine folders"
                 : "";
     }
 }

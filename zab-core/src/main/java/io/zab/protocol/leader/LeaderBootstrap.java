@@ -18,6 +18,9 @@ import java.util.UUID;
  * all voters have acknowledged it, the leader appends a seal. From then on a majority is a quorum.
  */
 final class LeaderBootstrap {
+    private static final String SALVAGE = "Stop the peers, run \"zab salvage\" (Backups.salvageUpTo) on each quarantine"
+            + " folder, and restore the backup that reaches furthest.";
+
     private final PeerContext context;
     private final Followers followers;
 
@@ -49,7 +52,7 @@ final class LeaderBootstrap {
             return reject("the data directories of peers " + peersReplacingCorruptData()
                     + " were corrupt or rolled back, their files were quarantined, and no other peer has data. "
                     + "If this cluster has served before, bootstrapping it again would lose all acknowledged "
-                    + "writes. Stop the peers and restore intact directories on a majority of them. Or, to "
+                    + "writes. " + SALVAGE + " Or restore intact directories on a majority of the peers. Only to "
                     + "start over without that data, delete the data directories of peers "
                     + peersReplacingCorruptData() + ", including the quarantine folders, and start them again");
         }
@@ -60,8 +63,9 @@ final class LeaderBootstrap {
                 ? Transition.STAY
                 : reject("at least half of the data directories that bootstrapped this cluster, " + earlier.voters()
                         + ", are missing. If the cluster has served before, they may hold the only copies of "
-                        + "acknowledged writes. Stop the peers and restore intact directories on a majority of "
-                        + "them. Or, to start over without that data, delete the data directories of all peers and "
+                        + "acknowledged writes. "
+                        + (peersReplacingCorruptData().isEmpty() ? "Stop the peers and" : SALVAGE + " Or")
+                        + " restore intact directories on a majority of the peers. Only to start over without that data, delete the data directories of all peers and "
                         + "start them again");
     }
 

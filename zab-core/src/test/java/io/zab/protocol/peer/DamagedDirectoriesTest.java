@@ -52,8 +52,11 @@ class DamagedDirectoriesTest {
         assertThat(leader.ops).as("no epoch record").hasSize(1);
         assertThat(leader.peer.status().notReadyReason())
                 .contains("the data directories of peers " + whose + " were corrupt")
-                .contains("restore intact directories")
-                .contains("delete the data directories of peers " + whose);
+                .containsSubsequence(
+                        "salvage",
+                        "quarantine folder",
+                        "restore intact directories",
+                        "delete the data directories of peers " + whose);
     }
 
     @Test
