@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class NodeOptions {
     boolean followPeers;
     boolean observer;
     boolean joinOnly;
+    Supplier<@Nullable String> joinOnlyReason = () -> null;
 
     @Nullable
     Boolean holdUpgrades;
@@ -216,7 +218,8 @@ final class NodeOptions {
                         joinOnly,
                         clusterId == null ? null : UUID.fromString(clusterId.strip()),
                         bootstrapWait == null ? network.reconnectTime() : bootstrapWait,
-                        observer ? EditPolicy.IGNORE : edits));
+                        observer ? EditPolicy.IGNORE : edits,
+                        joinOnlyReason));
     }
 
     private NodeListener allListeners() {

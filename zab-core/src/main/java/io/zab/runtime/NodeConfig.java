@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,9 +76,14 @@ public record NodeConfig(
     private static final int BYTES_PER_MILLI = 4_000;
 
     /** The builder's form of {@link IdentitySettings}, so that the API does not depend on the protocol. */
-    public record Identity(boolean joinOnly, @Nullable UUID clusterId, Duration bootstrapWait, EditPolicy edits) {
+    public record Identity(
+            boolean joinOnly,
+            @Nullable UUID clusterId,
+            Duration bootstrapWait,
+            EditPolicy edits,
+            Supplier<@Nullable String> joinOnlyReason) {
         public Identity(boolean joinOnly, @Nullable UUID clusterId, Duration bootstrapWait) {
-            this(joinOnly, clusterId, bootstrapWait, EditPolicy.IGNORE);
+            this(joinOnly, clusterId, bootstrapWait, EditPolicy.IGNORE, () -> null);
         }
 
         IdentitySettings settings() {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.zab.Peers;
 import io.zab.StartException;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
@@ -19,11 +20,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 @Timeout(120)
@@ -39,6 +46,33 @@ class EarlierBackupsTest {
         Files.createFile(
                 Files.createDirectories(folder.resolve("node-3")).resolve("00000001-20300101T000000Z-3.backup"));
         return folder;
+    }
+
+    /** Runs a cluster of one voter until it has written a backup, and returns the cluster's folder. */
+    private Path runAndBackUp(String peers) throws Exception {
+        try (Zab earlier = voter(1, peers, "earlier")) {
+            earlier.counter("orders").addAndGet(7).get();
+            Path folder = root.resolve("backups/shop-" + earlier.node().admin().clusterId());
+            await(() -> Stream.ofNullable(folder.resolve("node-1").toFile().list())
+                    .flatMap(Stream::of)
+                    .anyMatch(name -> name.endsWith(".backup")));
+            return folder;
+        }
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + WAIT.toNanos() / 3;
+        while (!condition.getAsBoolean()) {
+            assertThat(deadline - System.nanoTime()).as("the time left").isPositive();
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    private static void awaitReason(Zab zab, String text) {
+        await(() -> {
+            assertThat(zab.node().admin().clusterId()).isNull();
+            return String.valueOf(zab.node().status().notReadyReason()).contains(text);
+        });
     }
 
     private Properties settings(String data) {
@@ -70,16 +104,13 @@ class EarlierBackupsTest {
 
     @Test
     void emptyVoterCreatesNoClusterAtAnyStartUntilTheBackupsAreMovedAway() throws Exception {
-        Path folder = backUp("shop");
         String peers = peers(1);
+        Path folder = runAndBackUp(peers);
         for (int start = 1; start <= 2; start++) {
             try (Zab empty = voter(1, peers, "data")) {
-                while (!String.valueOf(empty.node().status().notReadyReason()).contains(folder.toString())) {
-                    assertThat(empty.node().admin().clusterId()).isNull();
-                    LockSupport.parkNanos(5_000_000);
-                }
+                awaitReason(empty, folder.toString());
                 assertThat(empty.node().status().notReadyReason())
-                        .contains("To start afresh", "another zab.cluster and a new data directory")
+                        .contains("To start afresh", "its own zab.cluster")
                         .doesNotContain("join-only");
             }
         }
@@ -92,7 +123,8 @@ class EarlierBackupsTest {
 
     @Test
     void waitingVoterWarnsWithTheReasonAndTheRemedy() throws Exception {
-        Path folder = backUp("shop");
+        String peers = peers(3);
+        Path folder = runAndBackUp(peers.substring(0, peers.indexOf(',')));
         BlockingQueue<ILoggingEvent> events = new LinkedBlockingQueue<>();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
@@ -106,12 +138,12 @@ class EarlierBackupsTest {
         Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
         logger.setLevel(Level.WARN);
         logger.addAppender(appender);
-        try (Zab empty = voter(1, peers(3), "data")) {
+        try (Zab empty = voter(1, peers, "data")) {
             ILoggingEvent event = events.poll(20, TimeUnit.SECONDS);
 
             assertThat(event).isNotNull();
             assertThat(event.getLevel()).isEqualTo(Level.WARN);
-            assertThat(event.getFormattedMessage()).contains("holds backups", "To start afresh", "another zab.cluster");
+            assertThat(event.getFormattedMessage()).contains("holds backups", "To start afresh", "its own zab.cluster");
             assertThat(empty.node().admin().clusterId()).isNull();
         } finally {
             logger.detachAppender(appender);
@@ -129,7 +161,9 @@ class EarlierBackupsTest {
                 third.node().awaitReady(WAIT);
             }
             second.counter("orders").addAndGet(7).get();
-            backUp("shop");
+            Files.writeString(
+                    backUp("shop").resolve("node-3/.peers"),
+                    Peers.parse(peers).get(0).hostAndPort());
 
             try (Zab replaced = voter(3, peers, "new")) {
                 replaced.node().awaitReady(WAIT);
@@ -141,13 +175,94 @@ class EarlierBackupsTest {
     }
 
     @Test
+    void secondServiceFormsBesideTheBackupsOfOtherAddresses() throws Exception {
+        String[] addresses = peers(2).split(",", -1);
+        runAndBackUp(addresses[0]);
+
+        try (Zab second = voter(2, addresses[1], "data")) {
+            assertThat(second.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void backupsWithoutAddressesHoldNoVoterBack() throws Exception {
+        backUp("shop");
+
+        try (Zab second = voter(1, peers(1), "data")) {
+            assertThat(second.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void restartRecordsTheAddressesOfBackupsThatLackThem() throws Exception {
+        String peers = peers(1);
+        Path folder = runAndBackUp(peers);
+        Path record = folder.resolve("node-1/.peers");
+        Files.delete(record);
+        try (Zab upgraded = voter(1, peers, "earlier")) {
+            upgraded.node().awaitReady(WAIT);
+            await(() -> record.toFile().length() > 0);
+        }
+
+        try (Zab empty = voter(1, peers, "data")) {
+            awaitReason(empty, folder.toString());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "backups",
+                "backups/shop-7eeb6423-690c-4b44-a0a5-562767513281",
+                "backups/shop-7eeb6423-690c-4b44-a0a5-562767513281/node-1"
+            })
+    @DisabledOnOs(OS.WINDOWS)
+    void emptyVoterWaitsWhileAFolderCannotBeReadAndThenForms(String folder) throws Exception {
+        Path loop = root.resolve(folder);
+        Files.createDirectories(loop.getParent());
+        Files.createSymbolicLink(loop, loop);
+
+        try (Zab empty = voter(1, peers(1), "data")) {
+            awaitReason(empty, "symbolic link");
+            Files.delete(loop);
+
+            assertThat(empty.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void standaloneNodeWithDataStartsBesideAnUnreadableDirectory() throws Exception {
+        standalone("data").close();
+        Path backups = root.resolve("backups");
+        if (Files.exists(backups)) {
+            Files.move(backups, root.resolve("archive"));
+        }
+        Files.createSymbolicLink(backups, backups);
+
+        try (Zab restarted = standalone("data")) {
+            assertThat(restarted.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void fileInPlaceOfTheDirectoryMeansNoBackups() throws Exception {
+        Files.createFile(root.resolve("backups"));
+
+        try (Zab fresh = voter(1, peers(1), "data")) {
+            assertThat(fresh.counter("orders").addAndGet(1).get()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void standaloneNodeStartsWithItsDataButNotWithout() throws Exception {
         standalone("data").close();
         backUp("shop");
 
         assertThatThrownBy(() -> standalone("empty"))
                 .isInstanceOf(StartException.class)
-                .hasMessageContainingAll("holds backups", "To start afresh");
+                .message()
+                .containsSubsequence("holds backups", "zab.cluster", "To start afresh");
         assertThat(root.resolve("empty")).doesNotExist();
         standalone("data").close();
     }

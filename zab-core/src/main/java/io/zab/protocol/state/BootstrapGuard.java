@@ -17,8 +17,14 @@ public final class BootstrapGuard {
     /** Kept until the process ends, so that a partition does not erase the proof that a cluster exists. */
     private final TreeMap<PeerId, ForeignNode> foreign = new TreeMap<>();
 
+    private @Nullable String joinOnlyReason;
+
     BootstrapGuard(PeerContext context) {
         this.context = context;
+    }
+
+    public void setJoinOnlyReason(@Nullable String reason) {
+        joinOnlyReason = reason;
     }
 
     public void onForeignNode(ForeignNode node) {
@@ -52,6 +58,9 @@ public final class BootstrapGuard {
         }
         if (!foreign.isEmpty()) {
             return describe(foreign.firstEntry().getValue());
+        }
+        if (joinOnlyReason != null) {
+            return joinOnlyReason;
         }
         if (settings.joinOnly()) {
             return "this node is empty and join-only, so it waits for the leader of an existing cluster. To create a"

@@ -227,6 +227,11 @@ public final class ZooConfig {
         return ensemble.standalone();
     }
 
+    /** Returns the addresses of the voters, or none for a standalone server. */
+    public List<PeerAddress> peers() {
+        return ensemble.standalone() ? List.of() : ensemble.voters();
+    }
+
     /** Returns whether the node has peers, and no key of zoo.cfg decides about TLS. Call {@link #withQuorumTls} first. */
     public boolean isPlaintextByDefault() {
         return !ensemble.standalone() && !links.isChosen();

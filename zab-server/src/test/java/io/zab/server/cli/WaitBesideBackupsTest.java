@@ -2,6 +2,7 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.PeerAddress;
 import io.zab.server.ChildJvm;
 import io.zab.server.Main;
 import io.zab.testkit.transport.FreePorts;
@@ -25,11 +26,13 @@ class WaitBesideBackupsTest {
         Path backups = directory.resolve("backups");
         Path ofNode = Files.createDirectories(backups.resolve("shop-" + UUID.randomUUID() + "/node-1"));
         Files.createFile(ofNode.resolve("00000001-20300101T000000Z-3.backup"));
+        PeerAddress address = FreePorts.addresses(1).values().iterator().next();
+        Files.writeString(ofNode.resolve(".peers"), address.hostAndPort());
         List<String> arguments = List.of(
                 "node",
                 "--name=shop",
                 "--id=1",
-                "--peers=" + FreePorts.addresses(1).values().iterator().next(),
+                "--peers=" + address,
                 "--http=127.0.0.1:0",
                 "--data=" + directory.resolve("data"),
                 "--backup-dir=" + backups);

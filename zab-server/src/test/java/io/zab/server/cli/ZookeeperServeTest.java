@@ -230,7 +230,11 @@ class ZookeeperServeTest {
         shell.stopAll();
 
         try (var files = Files.walk(backups)) {
-            Files.copy(files.filter(Files::isRegularFile).findFirst().orElseThrow(), directory.resolve("copy"));
+            Files.copy(
+                    files.filter(file -> file.toString().endsWith(".backup"))
+                            .findFirst()
+                            .orElseThrow(),
+                    directory.resolve("copy"));
         }
         assertThat(restore("copy", 2)).contains("saved");
     }

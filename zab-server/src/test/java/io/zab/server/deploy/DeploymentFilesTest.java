@@ -201,6 +201,16 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void systemdUnitWaitsForTheMountsOfItsDataAndBackups() throws Exception {
+        String unit = Files.readString(zab.home.resolve("share/systemd/zab.service"));
+        String sample = Files.readString(zab.home.resolve("conf/zab.properties"));
+
+        assertThat(unit.lines())
+                .contains("RequiresMountsFor=" + find("zab.data-dir=(.*)", sample) + " "
+                        + find("zab.backup.dir=(.*)", sample));
+    }
+
+    @Test
     void systemdUnitRunsTheSampleConfigurationWithAClientAndStopsCleanly() throws Exception {
         String unit = Files.readString(zab.home.resolve("share/systemd/zab.service"));
         String sample = Files.readString(zab.home.resolve("conf/zab.properties"));

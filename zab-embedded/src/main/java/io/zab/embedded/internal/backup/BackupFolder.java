@@ -1,14 +1,23 @@
 package io.zab.embedded.internal.backup;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
+import io.zab.PeerAddress;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +34,8 @@ import java.util.stream.Stream;
  */
 record BackupFolder(Path path, boolean shared) {
     private static final Pattern NAME = Pattern.compile("(\\d{8,18})-(\\d{8}T\\d{6}Z)-\\d+\\.backup");
+    private static final String PEERS = ".peers";
+    private static final Pattern NO_ADDRESS = Pattern.compile("(0\\.0\\.0\\.0|\\[[0:]+]):\\d+|standalone:1");
     private static final Pattern PARTIAL = Pattern.compile("\\.zab-backup-\\d+\\.tmp");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -34,6 +45,47 @@ record BackupFolder(Path path, boolean shared) {
 
     Optional<Backup> newest() throws IOException {
         return newestFirst().stream().findFirst();
+    }
+
+    /** Goes by the names alone, because a file whose attributes cannot be read may still be a backup. */
+    boolean hasBackups() throws IOException {
+        return entries(path).stream().flatMap(BackupFolder::parse).findAny().isPresent();
+    }
+
+    /** Returns the addresses of the cluster that wrote here, if it has recorded any. */
+    List<String> addresses() throws IOException {
+        try {
+            return new String(Files.readAllBytes(path.resolve(PEERS)), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        }
+    }
+
+    /** Records the cluster's addresses, which a backup does not hold. */
+    void recordAddresses(Collection<PeerAddress> peers) throws IOException {
+        List<String> current = comparable(peers);
+        if (!current.isEmpty() && !current.equals(addresses())) {
+            Files.write(path.resolve(PEERS), current, CREATE, TRUNCATE_EXISTING, SYNC);
+        }
+    }
+
+    /** Returns each address as it is recorded. A wildcard and a standalone node's placeholder identify no cluster. */
+    static List<String> comparable(Collection<PeerAddress> peers) {
+        return peers.stream()
+                .map(peer -> peer.hostAndPort().toLowerCase(Locale.ROOT))
+                .filter(address -> !NO_ADDRESS.matcher(address).matches())
+                .toList();
+    }
+
+    /** Lists a directory. Only its absence counts as empty: any other error may hide backups. */
+    static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.sorted().toList();
+        } catch (NoSuchFileException | NotDirectoryException absent) {
+            return List.of();
+        }
     }
 
     Path file(long number, Instant time, int node) {
@@ -87,9 +139,8 @@ record BackupFolder(Path path, boolean shared) {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> all = Files.list(path)) {
-            return all.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-                    .toList();
-        }
+        return entries(path).stream()
+                .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                .toList();
     }
 }

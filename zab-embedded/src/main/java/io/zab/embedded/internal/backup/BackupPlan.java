@@ -15,16 +15,12 @@ public record BackupPlan(Path directory, Duration interval, int keep) {
     public boolean isInside(Path other) {
         Path absolute = directory.toAbsolutePath();
         CompletableFuture<Path> resolved = new CompletableFuture<>();
-        runBriefly(() -> resolved.complete(real(absolute)));
-        return resolved.getNow(absolute.normalize()).startsWith(real(other.toAbsolutePath()));
-    }
-
-    /** Waits only a few seconds for the task, because a share that hangs must not keep the node from starting. */
-    static void runBriefly(Runnable task) {
-        Thread thread = new Thread(task, "zab-backup-dir");
+        Thread thread = new Thread(() -> resolved.complete(real(absolute)), "zab-backup-dir");
         thread.setDaemon(true);
         thread.start();
+        // A share that hangs must not keep the node from starting.
         Waiting.forEnd(thread, System.nanoTime() + RESOLVE_NANOS);
+        return resolved.getNow(absolute.normalize()).startsWith(real(other.toAbsolutePath()));
     }
 
     private static Path real(Path path) {

@@ -1,51 +1,116 @@
 package io.zab.embedded.internal.backup;
 
+import io.zab.PeerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * The reason to assume that a cluster has existed before, so that an empty node must not create it anew.
- *
- * @param reason completes "this node is empty, but", and ends with the remedy
- */
-public record EarlierBackups(String reason) {
-    /** The node's own text for {@code joinOnly()}, whose remedy does not apply here. */
-    private static final Pattern JOIN_ONLY = Pattern.compile("this node is empty and join-only.*?joinOnly\\(\\)");
-
+/** Looks for scheduled backups which show that an empty node's cluster has existed before. Thread-safe. */
+public final class EarlierBackups {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.embedded.Zab");
     private static final String CLUSTER_ID = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long AWAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Returns null if the plan's directory certainly has no scheduled backup of a cluster with this name. */
-    public static @Nullable EarlierBackups find(BackupPlan plan, String cluster) {
-        Path directory = plan.directory();
-        CompletableFuture<@Nullable EarlierBackups> found = new CompletableFuture<>();
-        BackupPlan.runBriefly(() -> {
-            try {
-                found.complete(search(directory, cluster));
-            } catch (IOException | UncheckedIOException e) {
-                found.complete(unknown(directory, e.toString()));
-            }
-        });
-        return found.getNow(unknown(directory, "it does not respond"));
+    /** A replaced node joins its cluster within this time, and needs no warning. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Path directory;
+    private final Pattern folderName;
+    private final List<String> addresses;
+    private final String clusterSetting;
+
+    private @Nullable String obstacle;
+    private @Nullable String warning;
+    private @Nullable String logged;
+    private boolean asked;
+    private boolean searching;
+    private boolean answered;
+    private long askedNanos;
+    private long retryNanos = System.nanoTime();
+
+    /**
+     * Prepares the search.
+     *
+     * @param peers the node's peer list. Without addresses, every backup of the cluster's name counts
+     * @param clusterSetting the name under which the user sets {@code cluster}
+     */
+    public EarlierBackups(BackupPlan plan, String cluster, Collection<PeerAddress> peers, String clusterSetting) {
+        this.directory = plan.directory();
+        this.folderName = Pattern.compile(Pattern.quote(cluster + "-") + CLUSTER_ID);
+        this.addresses = BackupFolder.comparable(peers);
+        this.clusterSetting = clusterSetting;
+        this.obstacle = unknown("it has not answered yet");
     }
 
-    private static @Nullable EarlierBackups search(Path directory, String cluster) throws IOException {
-        Pattern name = Pattern.compile(Pattern.quote(cluster + "-") + CLUSTER_ID);
-        for (Path ofCluster : folders(directory)) {
-            if (name.matcher(String.valueOf(ofCluster.getFileName())).matches()) {
-                for (Path ofNode : folders(ofCluster)) {
-                    if (new BackupFolder(ofNode, false).newest().isPresent()) {
-                        return new EarlierBackups(ofCluster + " holds backups of an earlier cluster with its name, so"
-                                + " it creates no new one. Mount its data directory, start the other voters or restore"
-                                + " a backup. To start afresh without that data, move that folder away on every voter"
-                                + " and restart, or give them another cluster(...) and a new data directory");
+    /** Returns why the node must not create a cluster, or null. It never blocks, and searches until it has an answer. */
+    public synchronized @Nullable String obstacle() {
+        long now = System.nanoTime();
+        if (!asked) {
+            asked = true;
+            askedNanos = now;
+        }
+        if (!answered && !searching && now - retryNanos >= 0) {
+            Thread thread = new Thread(this::search, "zab-backup-dir");
+            thread.setDaemon(true);
+            thread.start();
+            searching = true;
+        }
+        String report = obstacle != null && now - askedNanos >= QUIET_NANOS ? "not ready: " + obstacle : warning;
+        if (report != null && !report.equals(logged)) {
+            LOG.warn("{}", report);
+            logged = report;
+        }
+        return obstacle;
+    }
+
+    /** Like {@link #obstacle}, but waits up to a minute for the answer. */
+    public @Nullable String awaitObstacle() {
+        long deadline = System.nanoTime() + AWAIT_NANOS;
+        while (obstacle() != null
+                && !isAnswered()
+                && deadline - System.nanoTime() > 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        return obstacle();
+    }
+
+    private synchronized boolean isAnswered() {
+        return answered;
+    }
+
+    private void search() {
+        try {
+            Path found = find();
+            finish(true, found == null ? null : describe(found));
+        } catch (IOException | UncheckedIOException e) {
+            finish(false, unknown(e.toString()));
+        }
+    }
+
+    private synchronized void finish(boolean isAnswer, @Nullable String reason) {
+        answered = isAnswer;
+        obstacle = reason;
+        searching = false;
+        retryNanos = System.nanoTime() + RETRY_NANOS;
+    }
+
+    private @Nullable Path find() throws IOException {
+        for (Path ofCluster : BackupFolder.entries(directory)) {
+            if (folderName.matcher(String.valueOf(ofCluster.getFileName())).matches()) {
+                for (Path ofNode : BackupFolder.entries(ofCluster)) {
+                    if (counts(new BackupFolder(ofNode, false))) {
+                        return ofCluster;
                     }
                 }
             }
@@ -53,27 +118,34 @@ public record EarlierBackups(String reason) {
         return null;
     }
 
-    private static List<Path> folders(Path parent) throws IOException {
-        if (!Files.isDirectory(parent)) {
-            return List.of();
+    private boolean counts(BackupFolder folder) throws IOException {
+        if (!folder.hasBackups()) {
+            return false;
         }
-        try (Stream<Path> all = Files.list(parent)) {
-            return all.filter(Files::isDirectory).sorted().toList();
+        if (addresses.isEmpty()) {
+            return true;
         }
+        List<String> theirs = folder.addresses();
+        if (theirs.isEmpty()) {
+            synchronized (this) {
+                warning = folder.path() + " holds backups with this cluster's name but no addresses, so this empty node"
+                        + " may create a new cluster. If they are its own, stop the nodes and restore one";
+            }
+        }
+        return !Collections.disjoint(addresses, theirs);
     }
 
-    private static EarlierBackups unknown(Path directory, String error) {
-        return new EarlierBackups("it cannot check " + directory + " for backups of an earlier cluster (" + error
-                + "), so it creates no new one. Make that directory readable, and restart");
+    private String describe(Path found) {
+        return "this node is empty, but " + found + " holds backups of an earlier cluster with its name"
+                + (addresses.isEmpty() ? "" : " and one of its addresses")
+                + ", so it creates no new one. If they belong to another service, give this one its own "
+                + clusterSetting + " and a new data directory. Otherwise mount its data directory"
+                + (addresses.isEmpty() ? "" : ", start the other voters")
+                + " or restore a backup. To start afresh without that data, move that folder away and restart";
     }
 
-    /** Returns the whole explanation. */
-    public String describe() {
-        return "this node is empty, but " + reason;
-    }
-
-    /** Puts the explanation into a message of a node that these backups have made join-only. */
-    public String explainIn(String message) {
-        return JOIN_ONLY.matcher(message).replaceFirst(Matcher.quoteReplacement(describe()));
+    private String unknown(String error) {
+        return "this node is empty, and creates no new cluster until it can check " + directory
+                + " for backups of an earlier one (" + error + "). Make that directory readable";
     }
 }

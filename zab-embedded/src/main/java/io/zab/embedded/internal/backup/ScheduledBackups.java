@@ -105,6 +105,11 @@ public final class ScheduledBackups implements AutoCloseable {
     Duration writeIfDue() throws IOException, ExecutionException, TimeoutException, InterruptedException {
         BackupFolder folder = awaitFolder();
         Files.createDirectories(folder.path());
+        try {
+            folder.recordAddresses(node.admin().addresses().values());
+        } catch (IOException e) {
+            LOG.warn("Cannot record the cluster's addresses in {}: {}", folder.path(), e.toString());
+        }
         Backup newest = folder.newest().orElse(null);
         Instant now = clock.instant();
         // A backup from the future has an unknown age.
