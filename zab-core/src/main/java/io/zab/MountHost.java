@@ -163,7 +163,7 @@ public interface MountHost {
      */
     void fail(Throwable cause);
 
-    /** Rewrites a message for this node's log as {@link ZabNodeBuilder#settingNames} asks. */
+    /** Rewrites a phrase that names settings, as {@link ZabNodeBuilder#settingNames} asks. */
     String nameSettings(String message);
 
     /**

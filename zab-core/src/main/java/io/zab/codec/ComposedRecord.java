@@ -125,14 +125,14 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
         }
     }
 
-    /** Reports what a record's constructor threw. A stopped node chooses its advice by the first words. */
+    /** Reports what a record's constructor threw. */
     private record Refusal(Class<?> type) implements Function<Throwable, Object> {
         @Override
         public Object apply(Throwable thrown) {
             if (thrown instanceof Error error) {
                 throw error;
             }
-            throw undeclared(new IOException("the constructor of " + type.getName() + " threw " + thrown, thrown));
+            throw undeclared(new ConstructorFailure(type, thrown));
         }
     }
 

@@ -73,6 +73,11 @@ public interface Effects {
     /** Fails a read. Does nothing if the read has already run. */
     void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase);
 
+    /** Returns a phrase with the builder's methods as the user sets them. */
+    default String nameSettings(String phrase) {
+        return phrase;
+    }
+
     /** Reports a role change. */
     void roleChanged(Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail);
 

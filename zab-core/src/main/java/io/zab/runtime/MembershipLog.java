@@ -67,7 +67,7 @@ final class MembershipLog {
                             + (voters.size() - 1) + ". Add or remove one voter",
                     null);
         }
-        String memory = votes ? config.memory().checkVoters(voters.size()) : null;
+        String memory = votes ? config.memory().checkVoters(voters.size(), log::nameSettings) : null;
         if (memory != null) {
             log.warn(memory, null);
         }
@@ -75,7 +75,10 @@ final class MembershipLog {
         voters.stream().filter(listed::contains).forEach(onceVoters::add);
         // A listening node that does not vote is about to be added or stopped, so its list differs on purpose.
         if (!listed.equals(voters) && (votes || !listed.contains(config.self())) && !control.isFollowingEdit(voters)) {
-            log.warn("peers(...) lists " + listed + ", but the voters are " + voters + advise(listed, voters), null);
+            log.warn(
+                    log.nameSettings("peers(...)") + " lists " + listed + ", but the voters are " + voters
+                            + advise(listed, voters),
+                    null);
         }
     }
 

@@ -113,8 +113,8 @@ final class PayloadLimitWatch {
         if (limit > config.payload().ownMax()) {
             log.warn(
                     text + " and never falls. This node applies such payloads, but proposes at most "
-                            + config.payload().ownMax() + " bytes. Remove its setting, or set payloadBytesMax(" + limit
-                            + ")",
+                            + config.payload().ownMax() + " bytes. Remove its setting, or set "
+                            + log.nameSettings("payloadBytesMax(" + limit + ")"),
                     null);
         } else if (logged > 0 || limit != config.payloadBytesMax()) {
             log.info(text);

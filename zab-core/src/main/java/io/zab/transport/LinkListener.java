@@ -131,7 +131,7 @@ public interface LinkListener {
     /** Called when the endpoint can no longer keep its links up, for example because its thread has died. */
     default void failed(Throwable cause) {}
 
-    /** Rewrites a message for this node's log as {@link io.zab.ZabNodeBuilder#settingNames} asks. */
+    /** Rewrites a phrase that names settings, as {@link io.zab.ZabNodeBuilder#settingNames} asks. */
     default String nameSettings(String message) {
         return message;
     }

@@ -208,7 +208,7 @@ class MemoryBudgetTest {
     void voterWarnsIfAnotherLeaderHasGrownTheClusterBeyondItsBudget() {
         MemoryBudget small = MemoryBudget.fitDynamic(48 * MIB, MIB, 3, null);
 
-        assertThat(small.checkVoters(5)).isNull();
-        assertThat(small.checkVoters(9)).contains("9 voters", "-Xmx");
+        assertThat(small.checkVoters(5, phrase -> phrase)).isNull();
+        assertThat(small.checkVoters(9, phrase -> phrase)).contains("9 voters", "-Xmx");
     }
 }

@@ -35,7 +35,7 @@ final class EndpointConfiguration {
         Access access = Binder.get(environment)
                 .bind(MembersEndpoint.ACCESS, Access.class)
                 .orElse(Access.READ_ONLY);
-        return new MembersEndpoint(node, access == Access.UNRESTRICTED, NodeOptions::withPropertyNames);
+        return new MembersEndpoint(node, access == Access.UNRESTRICTED);
     }
 
     @Bean
@@ -45,9 +45,7 @@ final class EndpointConfiguration {
                 .bind(BackupEndpoint.DIRECTORY, String.class)
                 .orElse(Objects.requireNonNullElse(properties.backup().dir(), ""));
         return new BackupEndpoint(
-                node,
-                directory.isBlank() ? null : TypedText.path(BackupEndpoint.DIRECTORY, directory),
-                NodeOptions::withPropertyNames);
+                node, directory.isBlank() ? null : TypedText.path(BackupEndpoint.DIRECTORY, directory));
     }
 
     @Bean
@@ -63,7 +61,7 @@ final class EndpointConfiguration {
         Access access = Binder.get(environment)
                 .bind(ReplicasEndpoint.ACCESS, Access.class)
                 .orElse(Access.NONE);
-        return new ReplicasEndpoint(node, access == Access.UNRESTRICTED, NodeOptions::withPropertyNames);
+        return new ReplicasEndpoint(node, access == Access.UNRESTRICTED);
     }
 
     /** Yields to an endpoint "zab" of the application, because two endpoints with one id fail the start. */

@@ -39,7 +39,7 @@ record HealthReport(String status, Map<String, Object> details) {
         NodeHealth health = node.health();
         NodeStatus status = node.status();
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put("reason", NodeOptions.withPropertyNames(health.ready().reason()));
+        details.put("reason", health.ready().reason());
         details.put("id", status.id().value());
         details.put("role", status.role().name());
         details.put("epoch", status.epoch());
@@ -67,9 +67,7 @@ record HealthReport(String status, Map<String, Object> details) {
         }
         details.put("featureLevel", members.level());
         details.put("safeToRestart", health.safeToRestart().ok());
-        details.put(
-                "safeToRestartReason",
-                NodeOptions.withPropertyNames(health.safeToRestart().reason()));
+        details.put("safeToRestartReason", health.safeToRestart().reason());
         return new HealthReport(status(health), details);
     }
 

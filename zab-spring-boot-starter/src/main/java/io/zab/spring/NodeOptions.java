@@ -4,7 +4,6 @@ import io.zab.ZabNode;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.NodeSettings;
-import io.zab.embedded.internal.PropertyNames;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.transport.Transport;
@@ -33,6 +32,9 @@ import org.springframework.util.unit.DataSize;
 
 /** Fills the node's settings from the properties that Spring has bound. */
 final class NodeOptions {
+    static final String ZOOKEEPER_REMEDY =
+            Key.ZK_ENABLED + "=true, which cannot be turned off once the cluster has used it";
+
     private static final Logger LOG = LoggerFactory.getLogger(ZabAutoConfiguration.class);
 
     private NodeOptions() {}
@@ -76,11 +78,15 @@ final class NodeOptions {
                 values.set(key, "");
             });
         }
-        return new NodeSettings(
+        NodeSettings settings = new NodeSettings(
                 values,
                 ZabNode.builder(),
                 new TransportSettings(
                         NettyTransport.builder(), bean, name -> Tls.context(BundleContext.of(name, bundles))));
+        settings.builder()
+                .settingNames(phrase ->
+                        values.replaceOptions(phrase).replace("mount(...) for \"zookeeper\"", ZOOKEEPER_REMEDY));
+        return settings;
     }
 
     /** Binds the properties again, because only their text shows that Spring has assumed milliseconds or bytes. */
@@ -123,13 +129,5 @@ final class NodeOptions {
                             ? StringUtils.collectionToCommaDelimitedString(list)
                             : value.toString());
         }
-    }
-
-    /** Replaces the builder options in a message of the library with the properties that set them. */
-    static String withPropertyNames(String message) {
-        return PropertyNames.replaceOptions(message)
-                .replace(
-                        "mount(...) for \"zookeeper\"",
-                        Key.ZK_ENABLED + "=true, which cannot be turned off once the cluster has used it");
     }
 }

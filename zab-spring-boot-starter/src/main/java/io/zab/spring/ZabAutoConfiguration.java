@@ -162,9 +162,8 @@ public final class ZabAutoConfiguration {
         try {
             return settings.start(builder -> {});
         } catch (ZabException e) {
-            String original = String.valueOf(e.getMessage());
-            String message = NodeOptions.withPropertyNames(original);
-            throw e instanceof DataDirectoryException || !message.equals(original)
+            String message = String.valueOf(e.getMessage());
+            throw e instanceof DataDirectoryException || message.contains(NodeOptions.ZOOKEEPER_REMEDY)
                     ? new PropertyException(message, e)
                     : e;
         }

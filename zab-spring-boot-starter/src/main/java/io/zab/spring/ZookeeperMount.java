@@ -6,10 +6,13 @@ import static java.util.Objects.requireNonNullElse;
 import io.zab.StartException;
 import io.zab.ZabException;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Advice;
 import io.zab.embedded.internal.PropertyException;
+import io.zab.embedded.internal.PropertyNames;
 import io.zab.embedded.internal.TypedText;
 import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.ZkServerBuilder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -68,7 +71,8 @@ final class ZookeeperMount implements OptionalMount {
             throw new PropertyException(PREFIX + "require-login is invalid: " + e.getMessage(), e);
         } catch (StartException e) {
             throw new PropertyException(
-                    PREFIX + "import-file is invalid: " + NodeOptions.withPropertyNames(String.valueOf(e.getMessage())),
+                    PREFIX + "import-file is invalid: "
+                            + Advice.restate(e, Path.of(String.valueOf(file)), PropertyNames::replaceOptions),
                     e);
         }
     }

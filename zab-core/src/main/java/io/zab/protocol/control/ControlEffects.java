@@ -56,6 +56,11 @@ public interface ControlEffects {
     /** Stores the peer list's history before any later log record, so that a restart cannot reopen a finished edit. */
     void storeList(ListHistory.Stored list);
 
+    /** Returns a phrase with the builder's methods as the user sets them. */
+    default String nameSettings(String phrase) {
+        return phrase;
+    }
+
     void info(String text);
 
     void warn(String text);

@@ -156,7 +156,7 @@ final class Resizer {
             return;
         }
         VoterChange change = VoterChange.create().add(ids(listed, voters)).remove(ids(voters, listed));
-        effects.info("peers(...) was edited, so this node requests " + change);
+        effects.info(effects.nameSettings("peers(...)") + " was edited, so this node requests " + change);
         requestInFlight = true;
         effects.requestChange(change, nowNanos + REQUEST_NANOS, this::onOutcome);
     }
@@ -189,7 +189,9 @@ final class Resizer {
     }
 
     private void warnWaiting(String reason) {
-        effects.warnRateLimited("resize waits", "the change of the voters to " + listed + " is waiting: " + reason);
+        effects.warnRateLimited(
+                "resize waits",
+                "the change of the voters to " + listed + " is waiting: " + effects.nameSettings(reason));
     }
 
     private void report(Set<PeerId> voters, @Nullable String advice) {
@@ -197,7 +199,8 @@ final class Resizer {
             problem = null;
             return;
         }
-        String text = "peers(...) lists " + listed + ", but the voters are " + voters + ". " + advice;
+        String text = effects.nameSettings("peers(...)") + " lists " + listed + ", but the voters are " + voters + ". "
+                + advice;
         if (!text.equals(problem)) {
             effects.warn(text);
             problem = text;

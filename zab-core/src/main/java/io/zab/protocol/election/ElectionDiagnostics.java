@@ -86,8 +86,8 @@ final class ElectionDiagnostics {
             unheard.remove(link.peer);
             unheard.removeAll(link.heardByRemote() == null ? known : link.heardByRemote());
             if (!unheard.isEmpty()) {
-                text.append(". Peer " + link.peer + " receives nothing from peers " + unheard
-                        + ": check its peers(...) and the network");
+                text.append(". Peer " + link.peer + " receives nothing from peers " + unheard + ": check its "
+                        + context.effects.nameSettings("peers(...)") + " and the network");
             } else if (latest.vote() == null) {
                 text.append(". Peer " + link.peer + " votes for no peer: its own status says why");
             }
@@ -127,7 +127,7 @@ final class ElectionDiagnostics {
                     && context.links.to(leader) == null) {
                 return ". Node " + link.peer + " follows node " + leader
                         + ", to which this node has no link. That node is unreachable, or has fixed voters."
-                        + " Check that it runs without fixedVoters()";
+                        + " Check that it runs without " + context.effects.nameSettings("fixedVoters()");
             }
         }
         return "";

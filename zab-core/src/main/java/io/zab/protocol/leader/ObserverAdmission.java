@@ -35,7 +35,7 @@ final class ObserverAdmission {
         }
         List<PeerId> levelOne = context.levelOneVoters();
         if (!levelOne.isEmpty()) {
-            return ChangeGuards.upgradeAdvice(levelOne);
+            return context.effects.nameSettings(ChangeGuards.upgradeAdvice(levelOne));
         }
         long observers = followers.all().stream()
                 .filter(follower -> follower != followers.own() && followers.isObserver(follower))
@@ -51,7 +51,8 @@ final class ObserverAdmission {
                 ? null
                 : "the leader serves " + observers
                         + " observers and has no memory for another. Increase the heap (-Xmx)"
-                        + " or the memoryBudget(...) of the voters, or stop an observer";
+                        + " or the " + context.effects.nameSettings("memoryBudget(...)")
+                        + " of the voters, or stop an observer";
     }
 
     /** Offers the established epoch to a dial-only node. The leader never gives up its epoch for one. */

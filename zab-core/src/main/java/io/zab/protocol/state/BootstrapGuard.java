@@ -54,7 +54,8 @@ public final class BootstrapGuard {
         IdentitySettings settings = context.settings.identity();
         if (settings.pinned() != null) {
             return "this node is empty and pinned to cluster id " + settings.pinned()
-                    + ", so it waits for that cluster's leader. To create a new cluster, remove clusterId(...)";
+                    + ", so it waits for that cluster's leader. To create a new cluster, remove "
+                    + context.effects.nameSettings("clusterId(...)");
         }
         if (!foreign.isEmpty()) {
             return describe(foreign.firstEntry().getValue());
@@ -64,7 +65,7 @@ public final class BootstrapGuard {
         }
         if (settings.joinOnly()) {
             return "this node is empty and join-only, so it waits for the leader of an existing cluster. To create a"
-                    + " new cluster, start its voters once without joinOnly()";
+                    + " new cluster, start its voters once without " + context.effects.nameSettings("joinOnly()");
         }
         if (context.settings.level() > 1
                 && context.protocolNanos() < settings.bootstrapWait().toNanos()) {
@@ -98,15 +99,17 @@ public final class BootstrapGuard {
     public @Nullable String otherListReason(Links.Link link) {
         return context.membership().formed() || link.listens && link.listed.equals(context.settings.voters())
                 ? null
-                : "peer " + link.peer + " lists " + link.listed + " in peers(...), but peer " + context.self + " lists "
-                        + context.settings.voters() + ", and only peers with equal lists bootstrap a cluster together";
+                : "peer " + link.peer + " lists " + link.listed + " in " + context.effects.nameSettings("peers(...)")
+                        + ", but peer " + context.self + " lists " + context.settings.voters()
+                        + ", and only peers with equal lists bootstrap a cluster together";
     }
 
-    private static String describe(ForeignNode node) {
+    private String describe(ForeignNode node) {
         return "this node is empty, and peer " + node.peer() + " of an existing cluster with the same name and the id "
                 + node.clusterId()
                 + " has connected to it, so it creates no new cluster. To join that cluster, list its"
-                + " voters in peers(...). If it is another cluster, remove this node's address from its peer list, or"
+                + " voters in " + context.effects.nameSettings("peers(...)")
+                + ". If it is another cluster, remove this node's address from its peer list, or"
                 + " give the two clusters different names. Then restart this node";
     }
 }

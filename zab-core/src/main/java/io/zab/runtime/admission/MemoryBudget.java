@@ -3,6 +3,7 @@ package io.zab.runtime.admission;
 import io.zab.protocol.PeerSettings;
 import io.zab.runtime.support.NodeLog;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * of absent voters to the windows of the others.
  */
 public final class MemoryBudget {
+    private static final String REMEDY = "Increase the heap (-Xmx) or correct memoryBudget(...)";
+
     /** The limits for a node's outstanding requests. */
     public record Outstanding(int requests, long bytes) {}
 
@@ -268,8 +271,9 @@ public final class MemoryBudget {
                             + " bytes is above this node's setting. If such payloads are"
                             + " written while it leads more than " + followersMax()
                             + " nodes, its buffers can exceed the memory budget."
-                            + " To prevent that, set payloadBytesMax(" + payloadBytesMax
-                            + ") and a larger memoryBudget(...)",
+                            + " To prevent that, set "
+                            + log.nameSettings(
+                                    "payloadBytesMax(" + payloadBytesMax + ") and a larger memoryBudget(...)"),
                     null);
         }
         if (!warnIfExceeded(log, heapBytes) && scale < SCALE_FULL) {
@@ -284,7 +288,7 @@ public final class MemoryBudget {
             log.warn(
                     "under load the buffers can take " + Math.floorDiv(needed + MIB - 1, MIB)
                             + " MiB, but the memory budget is " + budgetBytes / MIB + " MiB and the heap is "
-                            + heapBytes / MIB + " MiB. Increase the heap (-Xmx) or correct memoryBudget(...)",
+                            + heapBytes / MIB + " MiB. " + log.nameSettings(REMEDY),
                     null);
             return true;
         }
@@ -292,13 +296,13 @@ public final class MemoryBudget {
     }
 
     /** Returns a warning if a larger leader has added more voters than this node could lead within its budget, or null. */
-    public @Nullable String checkVoters(int voters) {
+    public @Nullable String checkVoters(int voters, UnaryOperator<String> settingNames) {
         long needed = worstCaseBytes(voters - 1, 0);
         return voters <= peers || needed <= budgetBytes
                 ? null
                 : "as the leader of " + voters + " voters, this node's buffers can take " + needed / MIB
                         + " MiB, but the memory budget is " + budgetBytes / MIB
-                        + " MiB. Increase the heap (-Xmx) or correct memoryBudget(...)";
+                        + " MiB. " + settingNames.apply(REMEDY);
     }
 
     /** An upper bound for one batch, including its headers and overhead. */

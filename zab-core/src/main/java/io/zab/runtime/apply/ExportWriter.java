@@ -75,7 +75,7 @@ final class ExportWriter {
     }
 
     static String advise(Throwable failure) {
-        return String.valueOf(failure.getMessage()).startsWith(StateMachineRunner.SNAPSHOT_FAILED)
+        return failure instanceof StateMachineRunner.SnapshotFailure
                 ? "Fix the cause of the exception in snapshot()"
                 : "The copy needs free space for the whole state. Check the disk and writeTo";
     }

@@ -33,7 +33,14 @@ import org.jspecify.annotations.Nullable;
  * Calls the application's state machine and wraps its failures in explanatory exceptions. Confined to the apply thread.
  */
 public final class StateMachineRunner {
-    static final String SNAPSHOT_FAILED = "snapshot() failed: ";
+    /** The state machine's {@code snapshot()} threw, so its view cannot be written. */
+    static final class SnapshotFailure extends IOException {
+        private static final long serialVersionUID = 1;
+
+        SnapshotFailure(Throwable cause) {
+            super("snapshot() failed: " + cause, cause);
+        }
+    }
 
     private static final long VIEW_WARNING_SECONDS = 30;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -156,12 +163,12 @@ public final class StateMachineRunner {
         } catch (Throwable t) {
             if (fatal) {
                 throw new StateMachineFailure(
-                        SNAPSHOT_FAILED + t
+                        "snapshot() failed: " + t
                                 + ". This test node stops. In production, its log would fill the disk. Fix snapshot()",
                         t);
             }
             return out -> {
-                throw new IOException(SNAPSHOT_FAILED + t, t);
+                throw new SnapshotFailure(t);
             };
         }
     }

@@ -210,7 +210,10 @@ public final class MountTable {
         MountSpec mount = mounts.get(wanted.id());
         String uses = "the cluster uses version " + wanted.version() + " of " + wanted.label() + ", but this node ";
         if (mount == null) {
-            skipped.add(wanted, uses + "was started without it. Set mount(...) for \"" + wanted.name() + "\"");
+            skipped.add(
+                    wanted,
+                    uses + "was started without it. Set "
+                            + skipped.settingNames.apply("mount(...) for \"" + wanted.name() + "\""));
             return null;
         } else if (!mount.name().equals(wanted.name())) {
             skipped.add(wanted, uses + "has \"" + mount.name() + "\" under that id");

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -24,6 +25,11 @@ public final class SkippedState {
     private final NavigableMap<Integer, MountVersion> skipped = new ConcurrentSkipListMap<>();
     private final BooleanSupplier allowed;
     private final Consumer<String> onSkip;
+    final UnaryOperator<String> settingNames;
+
+    public SkippedState(BooleanSupplier allowed, Consumer<String> onSkip) {
+        this(UnaryOperator.identity(), allowed, onSkip);
+    }
 
     /**
      * Creates an empty list.
@@ -31,7 +37,8 @@ public final class SkippedState {
      * @param allowed whether this node may skip data now
      * @param onSkip receives the new {@link #describe description}
      */
-    public SkippedState(BooleanSupplier allowed, Consumer<String> onSkip) {
+    public SkippedState(UnaryOperator<String> settingNames, BooleanSupplier allowed, Consumer<String> onSkip) {
+        this.settingNames = settingNames;
         this.allowed = allowed;
         this.onSkip = onSkip;
     }

@@ -1,6 +1,9 @@
 package io.zab.runtime.mount;
 
 import io.zab.Zxid;
+import io.zab.codec.ConstructorFailure;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The state machine threw, so its state may differ from the other nodes'. The message is for the operator. */
 public final class StateMachineFailure extends RuntimeException {
@@ -16,7 +19,10 @@ public final class StateMachineFailure extends RuntimeException {
 
     /** Returns the remedy if a record codec reports that a constructor threw, or else {@code otherwise}. */
     public static String adviseOnDecoding(Throwable failure, String otherwise) {
-        return String.valueOf(failure.getMessage()).contains("the constructor of ")
+        // A state machine may wrap the codec's exception. The limit ends a cycle of causes.
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(16)
+                        .anyMatch(ConstructorFailure.class::isInstance)
                 ? "Move the check from that constructor to the code that proposes, and start every node with that"
                         + " release, which loses nothing. Do not move it to apply, because the stored value may have"
                         + " been acknowledged. If this release has changed the record's components, undo that instead"

@@ -73,11 +73,10 @@ public final class DatabaseStart {
             Checkpoint checkpoint = Checkpoint.recoveredBy(store);
             String mismatch = OnDiskMachine.mismatch(checkpoint, machine);
             if (mismatch != null) {
-                throw new DataDirectoryException(
-                        prefix + "in " + disk.describe() + ", " + mismatch + ". Nothing was deleted. To"
-                                + log.nameSettings(
-                                        " move back, start the release that has one with checkpoints(false), and take a snapshot")
-                                + " there. Or start with an empty directory while the other voters are healthy");
+                throw new DataDirectoryException(prefix + "in " + disk.describe() + ", " + mismatch
+                        + ". Nothing was deleted. To move back, start the release that has one with "
+                        + log.nameSettings("checkpoints(false)") + ", and take a snapshot"
+                        + " there. Or start with an empty directory while the other voters are healthy");
             }
             if (machine != null) {
                 long owner = store.recovered().storage().value().getMostSignificantBits();

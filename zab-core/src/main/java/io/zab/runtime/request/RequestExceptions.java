@@ -168,7 +168,7 @@ public final class RequestExceptions {
     private String position(PeerStatus then) {
         return nodeLabel() + " (" + then.role() + ", epoch " + then.epoch()
                 + (then.leader() == null ? "" : ", leader " + then.leader())
-                + (then.notReadyReason() == null ? "" : ", " + board.nameSettings(then.notReadyReason())) + ")";
+                + (then.notReadyReason() == null ? "" : ", " + then.notReadyReason()) + ")";
     }
 
     /** The node's name for use in mid-sentence. */

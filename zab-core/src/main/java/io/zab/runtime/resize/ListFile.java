@@ -71,7 +71,8 @@ public final class ListFile {
     private void warn(IOException e) {
         log.warn(
                 "cannot use the file " + NAME + " in " + disk.describe() + ": " + e
-                        + ". Check the disk and its free space, or this node may miss an edit of peers(...)",
+                        + ". Check the disk and its free space, or this node may miss an edit of "
+                        + log.nameSettings("peers(...)"),
                 null);
     }
 

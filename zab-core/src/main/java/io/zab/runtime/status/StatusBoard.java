@@ -340,9 +340,9 @@ public final class StatusBoard {
         if (peer.ready()) {
             return null;
         }
-        return nameSettings((peer.notReadyReason() == null ? "it is not up to date yet" : peer.notReadyReason())
+        return (peer.notReadyReason() == null ? "it is not up to date yet" : peer.notReadyReason())
                 + progress
-                + peerErrors.describeAll());
+                + nameSettings(peerErrors.describeAll());
     }
 
     public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {

@@ -62,9 +62,9 @@ public final class NodeLog {
         return "zab-" + cluster + "-" + self + "-" + role;
     }
 
-    /** Rewrites the builder's methods in a message to the names under which the user sets them. */
-    public String nameSettings(String message) {
-        return settingNames.apply(message);
+    /** Returns a phrase with the builder's methods as the user sets them. Never pass a path or an exception's text. */
+    public String nameSettings(String phrase) {
+        return settingNames.apply(phrase);
     }
 
     /** Never throws: a failing logger, for example on a full disk, must not stop a node or disrupt its shutdown. */
@@ -89,7 +89,7 @@ public final class NodeLog {
     }
 
     public void warn(String text, @Nullable Throwable cause) {
-        write(Level.WARN, "{}", nameSettings(text), cause);
+        write(Level.WARN, "{}", text, cause);
     }
 
     public void debug(String format, @Nullable Object... values) {
@@ -173,10 +173,6 @@ public final class NodeLog {
             suppressed = before == null ? 0 : before.suppressed;
             lastWarnings.put(key, new LastWarning(now, 0));
         }
-        write(
-                Level.WARN,
-                "{}{}",
-                nameSettings(text),
-                suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
+        write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
     }
 }

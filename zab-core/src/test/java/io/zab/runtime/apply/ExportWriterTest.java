@@ -198,8 +198,10 @@ class ExportWriterTest {
 
     @Test
     void exceptionInSnapshotGetsNoAdviceOnDiskSpace() {
-        assertThat(ExportWriter.advise(new IOException(StateMachineRunner.SNAPSHOT_FAILED + "no such column")))
+        assertThat(ExportWriter.advise(new StateMachineRunner.SnapshotFailure(new IOException("no such column"))))
                 .doesNotContain("space", "disk");
+        assertThat(ExportWriter.advise(new IOException("snapshot() failed: in the words of writeTo")))
+                .contains("writeTo");
         assertThat(ExportWriter.advise(new IOException("No space left on device")))
                 .contains("free space");
     }

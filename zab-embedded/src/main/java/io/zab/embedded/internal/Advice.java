@@ -2,10 +2,14 @@ package io.zab.embedded.internal;
 
 import static java.util.stream.Collectors.joining;
 
+import io.zab.StartException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +29,9 @@ public final class Advice {
 
     private static final Pattern PROPERTY_OR_FLAG =
             Pattern.compile(START + "((?:zab\\.|--)[a-z.-]*[a-z])(?:=(true))?(?![\\w/])");
+
+    /** Causes may form a cycle. */
+    private static final int CAUSES_MAX = 16;
 
     /** The options that stand for several properties. */
     private static final Map<String, String> GROUPS =
@@ -57,6 +64,24 @@ public final class Advice {
                 .matcher(message)
                 .replaceAll(found ->
                         Matcher.quoteReplacement(rename(found.group(), found.group(1), found.group(2), names)));
+    }
+
+    /** Returns the message of a failed start. It renames only zab's words, and not the path or the cause that they quote. */
+    public static String restate(Throwable failure, @Nullable Path path, UnaryOperator<String> rename) {
+        String quoted = Stream.concat(
+                        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                                .limit(CAUSES_MAX)
+                                .skip(1)
+                                .filter(cause -> !(cause instanceof StartException))
+                                .map(Throwable::getMessage),
+                        Stream.ofNullable(path)
+                                .map(given -> given.toAbsolutePath().normalize().toString()))
+                .filter(text -> text != null && !text.isEmpty())
+                .map(text -> Pattern.quote(text) + "|")
+                .collect(joining());
+        return Pattern.compile("(?s)(.*?)(" + quoted + "\\z)")
+                .matcher(String.valueOf(failure.getMessage()))
+                .replaceAll(part -> Matcher.quoteReplacement(rename.apply(part.group(1)) + part.group(2)));
     }
 
     private static String option(MatchResult found, Function<Key, String> names) {

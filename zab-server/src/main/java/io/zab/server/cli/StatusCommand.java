@@ -2,7 +2,6 @@ package io.zab.server.cli;
 
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.ExitStatus;
-import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
 import java.io.PrintStream;
 import java.util.List;
@@ -36,7 +35,7 @@ final class StatusCommand extends ClientCommand {
         Object leader = status.get("leader");
         out.println(leader == null ? ", no leader known" : ", leader " + leader + ", epoch " + status.get("epoch"));
         printIfPresent(out, "cluster id ", status.get("clusterId"), System.lineSeparator());
-        String missing = OptionNames.translate(String.valueOf(status.get("missing")));
+        String missing = String.valueOf(status.get("missing"));
         out.println("ready      " + (Boolean.TRUE.equals(status.get("ready")) ? "yes" : "no: " + missing));
         out.printf(
                 "zxids      logged %s, durable %s, committed %s, applied %s%n",
@@ -88,7 +87,7 @@ final class StatusCommand extends ClientCommand {
             printIfPresent(out, ", last contact ", peer.get("lastContactMillis"), " ms ago");
             printIfPresent(out, ", acknowledged ", peer.get("acknowledged"), "");
             if (peer.get("trouble") instanceof String trouble) {
-                out.print(": " + OptionNames.translate(trouble));
+                out.print(": " + trouble);
             }
             out.println(Boolean.FALSE.equals(peer.get("counts")) ? " (learner, not voting)" : "");
         }
@@ -101,7 +100,7 @@ final class StatusCommand extends ClientCommand {
                     change.get("reason"),
                     change.get("epoch"),
                     change.get("lastZxid"),
-                    OptionNames.translate(String.valueOf(change.get("detail"))));
+                    String.valueOf(change.get("detail")));
         }
     }
 

@@ -75,7 +75,7 @@ public final class Failures {
             thrown.printStackTrace(terminal.err());
             return ExitStatus.FAILED;
         }
-        if (thrown instanceof StartException) {
+        if (thrown instanceof StartException && !(thrown instanceof DataDirectoryException)) {
             message = OptionNames.translate(message);
         }
         // A FileSystemException's message may be only the file name; its class says what went wrong.

@@ -12,7 +12,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -31,19 +30,17 @@ public final class BackupEndpoint {
 
     private final ZabNode node;
     private final @Nullable Path directory;
-    private final Responses responses;
 
     /** Creates the endpoint, which rejects all requests if {@code directory} is null. */
-    public BackupEndpoint(ZabNode node, @Nullable Path directory, UnaryOperator<String> wording) {
+    public BackupEndpoint(ZabNode node, @Nullable Path directory) {
         this.node = node;
         this.directory = directory;
-        this.responses = new Responses(wording);
     }
 
     /** Writes a backup, and returns its file and zxid. */
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> backup(SecurityContext security, @Nullable Duration timeout) {
-        return responses.await(timeout, deadline -> write(security, deadline));
+        return Responses.await(timeout, deadline -> write(security, deadline));
     }
 
     private CompletableFuture<Map<String, Object>> write(SecurityContext security, Duration deadline) {

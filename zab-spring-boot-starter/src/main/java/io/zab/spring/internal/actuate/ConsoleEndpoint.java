@@ -10,7 +10,6 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -39,7 +38,6 @@ public final class ConsoleEndpoint {
 
     private final Coordination zab;
     private final Options options;
-    private final Responses responses = new Responses(UnaryOperator.identity());
 
     /** Creates the endpoint. */
     public ConsoleEndpoint(Coordination zab, Options options) {
@@ -56,7 +54,7 @@ public final class ConsoleEndpoint {
             @Nullable String after,
             @Nullable Integer max,
             @Nullable Long id) {
-        return responses.await(null, unused -> {
+        return Responses.await(null, unused -> {
             Listings.Query query = new Listings.Query(
                     Objects.toString(name, ""),
                     Objects.toString(filter, ""),
@@ -86,7 +84,7 @@ public final class ConsoleEndpoint {
         }
         Operations operations = new Operations(zab, Responses.actor(security));
         String target = Objects.toString(name, "");
-        return responses.await(
+        return Responses.await(
                 null,
                 unused -> operations
                         .perform(
@@ -103,7 +101,7 @@ public final class ConsoleEndpoint {
     @ReadOperation
     public WebEndpointResponse<Map<String, Object>> preview(
             @Selector String what, @Selector String kind, @Nullable String name, @Nullable String prefix) {
-        return responses.await(
+        return Responses.await(
                 null,
                 unused -> new Listings(zab, options.showValues)
                         .preview(selection(what, kind, name, prefix), Runnable::run)
@@ -125,7 +123,7 @@ public final class ConsoleEndpoint {
             return new WebEndpointResponse<>(Map.of("error", denial), FORBIDDEN);
         }
         Operations operations = new Operations(zab, Responses.actor(security));
-        return responses.await(
+        return Responses.await(
                 null,
                 unused -> operations
                         .purge(selection(what, kind, name, prefix), seen == null ? Operations.ABSENT : seen)

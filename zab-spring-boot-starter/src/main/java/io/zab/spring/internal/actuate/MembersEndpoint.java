@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -33,14 +32,11 @@ public final class MembersEndpoint {
     private final ZabNode node;
     private final boolean mayChange;
     private final ClusterAdmin admin;
-    private final Responses responses;
 
-    /** Creates the endpoint. {@code wording} restates the library's messages in terms of properties. */
-    public MembersEndpoint(ZabNode node, boolean mayChange, UnaryOperator<String> wording) {
+    public MembersEndpoint(ZabNode node, boolean mayChange) {
         this.mayChange = mayChange;
         this.node = node;
         this.admin = node.admin();
-        this.responses = new Responses(wording);
     }
 
     /** Returns the members as this node sees them. */
@@ -60,7 +56,7 @@ public final class MembersEndpoint {
         if (!mayChange) {
             return forbidden("Voter changes");
         }
-        return responses.await(timeout, deadline -> {
+        return Responses.await(timeout, deadline -> {
             VoterChange change = VoterChange.create().add(ids("add", add)).remove(ids("remove", remove));
             if (change.equals(VoterChange.create())) {
                 throw new IllegalArgumentException(
@@ -90,7 +86,7 @@ public final class MembersEndpoint {
                     WebEndpointResponse.STATUS_BAD_REQUEST);
         }
         ClusterOperations operations = new ClusterOperations(node, Responses.actor(security));
-        return responses.await(timeout, deadline -> switch (action) {
+        return Responses.await(timeout, deadline -> switch (action) {
             case "snapshot" -> operations.snapshot(deadline).thenApply(zxid -> Map.of("zxid", zxid.toString()));
             case "leader" ->
                 operations.transfer(to == null ? null : PeerId.of(to), deadline).thenApply(leader -> {

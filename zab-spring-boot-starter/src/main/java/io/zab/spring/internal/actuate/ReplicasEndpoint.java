@@ -7,7 +7,6 @@ import io.zab.embedded.internal.admin.ClusterOperations.Compared;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -23,13 +22,10 @@ public final class ReplicasEndpoint {
 
     private final ZabNode node;
     private final boolean mayRepair;
-    private final Responses responses;
 
-    /** Creates the endpoint. {@code wording} rewrites its error messages. */
-    public ReplicasEndpoint(ZabNode node, boolean mayRepair, UnaryOperator<String> wording) {
+    public ReplicasEndpoint(ZabNode node, boolean mayRepair) {
         this.mayRepair = mayRepair;
         this.node = node;
-        this.responses = new Responses(wording);
     }
 
     /** Compares the replicas, after copying the state of node {@code from} to node {@code repair} if these are given. */
@@ -43,7 +39,7 @@ public final class ReplicasEndpoint {
         if (repair != null && !mayRepair) {
             return new WebEndpointResponse<>(Map.of("error", "A repair needs " + ACCESS + "=unrestricted"), 403);
         }
-        return responses.await(
+        return Responses.await(
                 timeout,
                 deadline -> start(
                                 new ClusterOperations(node, Responses.actor(security)),

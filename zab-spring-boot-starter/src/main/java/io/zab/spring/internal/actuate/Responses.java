@@ -11,17 +11,18 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /** Maps the outcome of an operation to a response. It carries the reason, which Spring Boot's error page hides. */
-record Responses(UnaryOperator<String> wording) {
+final class Responses {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
     private static final int CONFLICT = 409;
     private static final int GATEWAY_TIMEOUT = 504;
+
+    private Responses() {}
 
     /** Names the caller for the audit log. */
     static String actor(SecurityContext security) {
@@ -30,7 +31,7 @@ record Responses(UnaryOperator<String> wording) {
     }
 
     /** Starts an operation with a deadline, and waits for it. */
-    WebEndpointResponse<Map<String, Object>> await(
+    static WebEndpointResponse<Map<String, Object>> await(
             @Nullable Duration timeout, Function<Duration, CompletableFuture<Map<String, Object>>> operation) {
         try {
             return new WebEndpointResponse<>(operation.apply(deadline(timeout)).join());
@@ -60,7 +61,7 @@ record Responses(UnaryOperator<String> wording) {
         return timeout;
     }
 
-    private WebEndpointResponse<Map<String, Object>> error(Throwable cause, int status) {
-        return new WebEndpointResponse<>(Map.of("error", wording.apply(String.valueOf(cause.getMessage()))), status);
+    private static WebEndpointResponse<Map<String, Object>> error(Throwable cause, int status) {
+        return new WebEndpointResponse<>(Map.of("error", String.valueOf(cause.getMessage())), status);
     }
 }

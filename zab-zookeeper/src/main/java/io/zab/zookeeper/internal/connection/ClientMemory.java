@@ -250,7 +250,7 @@ final class ClientMemory {
     }
 
     private void closeOne(String prefix) {
-        String advice = ". Raise clientBytesMax or the heap";
+        String advice = ". Raise " + server.host().nameSettings("clientBytesMax or the heap");
         if (sum.sessionless > 0) {
             Connection first = strangers.isEmpty()
                     ? largest(each -> each.account.sessionless)

@@ -219,7 +219,7 @@ public final class Connection implements OwnedSession.Attachment {
                 throw new MalformedException("its length is " + length + ", and the limit is " + limit
                         + (phase == Phase.NEW
                                 ? ". Check that the client uses TLS only on the secure port"
-                                : ". Raise requestBytesMax on all nodes"));
+                                : ". Raise " + server.host().nameSettings("requestBytesMax on all nodes")));
             }
             output.addText(answer);
             finish();

@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.connection;
 
+import io.zab.zookeeper.internal.session.Host;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.Set;
 final class Connections {
     private static final int REMOVALS_PER_TURN = 10_000;
 
+    private final Host host;
     private final ServerSettings settings;
     private final Watches watches;
     private final Set<Connection> open = new LinkedHashSet<>();
@@ -28,7 +30,8 @@ final class Connections {
     private final Set<Connection> forTick = new LinkedHashSet<>();
     private int removalsLeft = REMOVALS_PER_TURN;
 
-    Connections(ServerSettings settings, Watches watches) {
+    Connections(Host host, ServerSettings settings, Watches watches) {
+        this.host = host;
         this.settings = settings;
         this.watches = watches;
     }
@@ -38,8 +41,8 @@ final class Connections {
         int count = perAddress.merge(connection.channel.remoteAddress().getAddress(), 1, Integer::sum);
         int max = settings.connectionsPerAddressMax();
         if (max > 0 && count > max) {
-            connection.refuse(
-                    "its address already has " + max + " connections. Raise connectionsPerAddressMax (maxClientCnxns)");
+            connection.refuse("its address already has " + max + " connections. Raise "
+                    + host.nameSettings("connectionsPerAddressMax") + " (maxClientCnxns)");
         } else {
             connection.onAccepted();
         }

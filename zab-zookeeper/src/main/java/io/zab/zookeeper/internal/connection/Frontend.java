@@ -45,7 +45,7 @@ public final class Frontend {
         this.host = host;
         this.settings = settings;
         this.words = words;
-        this.connections = new Connections(settings, watches);
+        this.connections = new Connections(host, settings, watches);
         this.owner = new SessionOwner(host, settings.timing(), settings.peer(), this::onBarrier);
         this.treeLimit = new TreeLimit(host, settings.treeBytesMax());
         this.turns = new Turns(host);
@@ -88,7 +88,8 @@ public final class Frontend {
         if (caller != null) {
             if (applied.treeFull()) {
                 warnings.warn("Refused a ZooKeeper write because the tree would exceed " + settings.treeBytesMax()
-                        + " bytes. Delete nodes, or raise treeBytesMax and the heap on all nodes");
+                        + " bytes. Delete nodes, or raise " + host.nameSettings("treeBytesMax and the heap")
+                        + " on all nodes");
             }
             caller.afterApplied(applied.reply(), command instanceof Command.Close);
         }

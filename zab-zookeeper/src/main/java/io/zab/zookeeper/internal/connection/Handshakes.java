@@ -59,8 +59,8 @@ final class Handshakes {
         if (subject != null && !logins.addCertificate(subject)) {
             connection.refuse("the subject of its certificate is too long");
         } else if (!server.memory().admitSession()) {
-            connection.refuse(
-                    "the present clients and their watches fill the memory. Raise clientBytesMax or the heap");
+            connection.refuse("the present clients and their watches fill the memory. Raise "
+                    + server.host().nameSettings("clientBytesMax or the heap"));
         } else if (server.owner().outbox().queuedForClients() >= QUEUED_MAX) {
             connection.refuse(QUEUED_MAX + " handshakes already wait for the log");
         } else if (request.password().length > ConnectRequest.PASSWORD_BYTES && request.session() != 0) {

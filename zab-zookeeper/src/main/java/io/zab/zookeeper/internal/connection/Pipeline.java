@@ -421,8 +421,10 @@ final class Pipeline {
         leaveWindow(pending);
         switch (outcome) {
             case TOO_LARGE -> {
-                server.warn(
-                        "Refused a ZooKeeper write that does not fit the node's payloadBytesMax. Write less at once, or raise it and requestBytesMax on every voter, up to 64 MiB");
+                server.warn("Refused a ZooKeeper write that does not fit the node's "
+                        + server.host()
+                                .nameSettings("payloadBytesMax. Write less at once, or raise it and requestBytesMax")
+                        + " on every voter, up to 64 MiB");
                 pending.answer = () -> Reply.failed(ErrorCode.BAD_ARGUMENTS);
             }
             case DISK_LOW -> failForLowDisk(pending);
@@ -469,7 +471,8 @@ final class Pipeline {
         replies.add(opCode, xid, zxid, receivedAt, server.now());
         if (!connection.send(Output.reply(xid, zxid, reply))) {
             server.warn("A reply to " + connection.channel.remoteAddress()
-                    + " is too large to send. Read fewer nodes at once, or raise requestBytesMax and clientBytesMax");
+                    + " is too large to send. Read fewer nodes at once, or raise "
+                    + server.host().nameSettings("requestBytesMax and clientBytesMax"));
             connection.send(Output.reply(xid, zxid, Reply.failed(ErrorCode.MARSHALLING_ERROR)));
         }
     }

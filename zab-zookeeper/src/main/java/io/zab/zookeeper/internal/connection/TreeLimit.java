@@ -60,9 +60,9 @@ final class TreeLimit {
         if (near && !warned) {
             LOG.warn(
                     "{}",
-                    host.nameSettings("The ZooKeeper tree takes " + bytes + " of at most " + bytesMax
+                    "The ZooKeeper tree takes " + bytes + " of at most " + bytesMax
                             + " bytes. Writes that exceed the limit will fail. Delete nodes, or raise the heap"
-                            + " (and treeBytesMax, if it is set) on all nodes"));
+                            + " (and " + host.nameSettings("treeBytesMax") + ", if it is set) on all nodes");
         }
         warned = near;
     }

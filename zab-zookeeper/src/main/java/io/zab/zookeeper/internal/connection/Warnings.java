@@ -30,7 +30,7 @@ final class Warnings {
             count = 0;
         }
         if (++count <= PER_PERIOD) {
-            LOG.warn("{}", host.nameSettings(message));
+            LOG.warn("{}", message);
         }
     }
 }

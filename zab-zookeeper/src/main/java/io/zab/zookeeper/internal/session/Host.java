@@ -81,7 +81,7 @@ public interface Host {
         return true;
     }
 
-    /** Rewrites a message for this node's log as {@link io.zab.ZabNodeBuilder#settingNames} asks. */
+    /** Rewrites a phrase that names settings, as {@link io.zab.ZabNodeBuilder#settingNames} asks. */
     default String nameSettings(String message) {
         return message;
     }
