@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.DataDirectoryException;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.Snapshot;
 import io.zab.StartException;
+import io.zab.StateMachine;
 import io.zab.Storage;
 import io.zab.Timeouts;
+import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.transport.Endpoint;
@@ -17,11 +20,14 @@ import io.zab.transport.Hello;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.LinkListener;
 import io.zab.transport.Transport;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +85,64 @@ class StartTest {
         assertThatThrownBy(alone("c").storage(storage).stateMachine(journal)::start)
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("has applied commands");
+    }
+
+    private record Stateless() implements StateMachine {
+        @Override
+        public byte[] apply(Transaction transaction) {
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.writeByte(1);
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            in.readByte();
+        }
+    }
+
+    private record Forwarding(Runnable listener) implements StateMachine {
+        @Override
+        public byte[] apply(Transaction transaction) {
+            listener.run();
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInputStream in) {}
+    }
+
+    @Test
+    void instanceWithoutFieldsMayBeSharedAndReused() throws Exception {
+        assertSharedAndReused(new Stateless());
+    }
+
+    @Test
+    void instanceWithAnEmptySnapshotMayBeSharedAndReused() throws Exception {
+        assertSharedAndReused(new Forwarding(() -> {}));
+    }
+
+    private void assertSharedAndReused(StateMachine machine) throws Exception {
+        Function<String, ZabNode> start = cluster -> alone(cluster)
+                .transport(new InMemoryNetwork().transport(1))
+                .storage(Storage.inMemory())
+                .stateMachine(machine)
+                .start();
+        for (int round = 0; round < 2; round++) {
+            try (ZabNode first = start.apply("a");
+                    ZabNode second = start.apply("b")) {
+                assertThat(first.propose(bytes("x")).get().result()).isEmpty();
+                assertThat(second.propose(bytes("x")).get().result()).isEmpty();
+            }
+        }
     }
 
     @Test

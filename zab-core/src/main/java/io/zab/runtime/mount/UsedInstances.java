@@ -1,11 +1,19 @@
 package io.zab.runtime.mount;
 
 import io.zab.OnDiskState;
+import io.zab.Snapshot;
 import io.zab.StartException;
 import io.zab.StateMachine;
+import io.zab.TypedStateMachine;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a state machine instance from receiving the same commands twice, from two starts or two mounts. Thread-safe. */
@@ -32,7 +40,7 @@ public final class UsedInstances {
      * Reserves the state machines for a starting node, and returns the action that frees them.
      *
      * @param restores whether the node begins with a snapshot, which replaces their state
-     * @throws StartException if one is reserved already, or has the state of an earlier start
+     * @throws StartException if one that has state is reserved already, or has the state of an earlier start
      */
     public static synchronized Runnable claim(
             @Nullable StateMachine untyped, List<MountSpec> mounts, boolean restores, String prefix) {
@@ -58,7 +66,7 @@ public final class UsedInstances {
     private static void claim(Object instance, Object claim, boolean restores, String subject) {
         Use use = useOf(instance);
         String problem = use.claim != null ? "is in use by another node or mount" : earlierState(use, restores);
-        if (problem != null) {
+        if (problem != null && !isStateless(instance)) {
             throw new StartException(
                     subject + " is an instance of " + instance.getClass().getName() + " that " + problem
                             + ", so commands would count twice. Create a new instance for each start of each node");
@@ -74,6 +82,32 @@ public final class UsedInstances {
             return "has applied commands before";
         }
         return use.restored && !restores ? "has restored a snapshot before" : null;
+    }
+
+    /** Returns whether the instance has no fields, or an empty snapshot. A new instance would then be no different. */
+    private static boolean isStateless(Object instance) {
+        if (instance instanceof OnDiskState) {
+            return false;
+        }
+        if (Stream.<Class<?>>iterate(instance.getClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .allMatch(field -> Modifier.isStatic(field.getModifiers()))) {
+            return true;
+        }
+        try {
+            Snapshot state = instance instanceof StateMachine untyped
+                    ? untyped.snapshot()
+                    : ((TypedStateMachine<?, ?>) instance).snapshot();
+            state.writeTo(new DataOutputStream(new OutputStream() {
+                @Override
+                public void write(int first) throws IOException {
+                    throw new IOException("The snapshot is not empty");
+                }
+            }));
+            return true;
+        } catch (IOException | RuntimeException notEmpty) {
+            return false;
+        }
     }
 
     private static synchronized void release(Object claim) {
