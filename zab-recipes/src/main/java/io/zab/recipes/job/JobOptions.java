@@ -203,7 +203,7 @@ public final class JobOptions {
 
     /**
      * Sets what {@link Job#run} does if this node already runs the job with another schedule, or with a task that is
-     * not equal. By default {@code run} throws. With true, the older runner finishes its run, and stands by until the
+     * not equal. A lambda equals itself with the same captured objects. By default {@code run} throws. With true, the older runner finishes its run, and stands by until the
      * new one stops. It logs an error if it stays open.
      */
     public JobOptions replaceRunner(boolean replace) {

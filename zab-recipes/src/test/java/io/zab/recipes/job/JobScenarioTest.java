@@ -19,6 +19,7 @@ import io.zab.recipes.job.JobStatus.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -500,6 +501,21 @@ class JobScenarioTest {
         assertThatThrownBy(() -> nightly.run(new Backup("b")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("nightly", "another task", "replaceRunner(true)");
+    }
+
+    private static JobTask report(List<Integer> target, int shard) {
+        return run -> target.add(shard);
+    }
+
+    @Test
+    void sameLambdaIsRefusedOnlyIfItCapturesOtherValues() {
+        Job nightly = cluster.zab(1).job("nightly", TEN_SECONDS, DEFAULTS);
+        List<Integer> target = new ArrayList<>();
+        nightly.run(report(target, 1000));
+        nightly.run(report(target, 1000));
+
+        assertThatThrownBy(() -> nightly.run(report(target, 1001))).hasMessageContaining("another task");
+        assertThatThrownBy(() -> nightly.run(report(new ArrayList<>(), 1000))).hasMessageContaining("another task");
     }
 
     @Test

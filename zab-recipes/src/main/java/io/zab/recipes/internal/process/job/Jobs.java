@@ -16,12 +16,15 @@ import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.ReleaseWaits;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -115,7 +118,7 @@ public final class Jobs implements StateListener {
     private void replace(LocalRunner first, LocalRunner second) {
         String job = JobRow.named(first.name);
         boolean sameSchedule = first.schedule.equals(second.schedule);
-        if (!second.options.replaceRunner() && !(sameSchedule && first.task.equals(second.task))) {
+        if (!second.options.replaceRunner() && !(sameSchedule && isSameTask(first.task, second.task))) {
             throw new IllegalStateException("This node already runs " + job + " with "
                     + (sameSchedule ? "another task" : "the schedule " + Checks.quote(first.schedule))
                     + ", and only one of the two would run. Use another name, stop the first runner, or set"
@@ -129,6 +132,27 @@ public final class Jobs implements StateListener {
                         Checks.quote(first.schedule));
             }
         });
+    }
+
+    /** Each evaluation of a lambda is a new object, which is the same task if it has captured the same values. */
+    @SuppressWarnings("ReferenceEquality") // Captured objects that are only equal may differ later.
+    private static boolean isSameTask(Object first, Object second) {
+        if (!first.getClass().isSynthetic() || !first.getClass().equals(second.getClass())) {
+            return first.equals(second);
+        }
+        try {
+            for (Field captured : first.getClass().getDeclaredFields()) {
+                captured.setAccessible(true);
+                Object one = captured.get(first);
+                Object other = captured.get(second);
+                if (captured.getType().isPrimitive() ? !Objects.equals(one, other) : one != other) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IllegalAccessException | InaccessibleObjectException closedModule) {
+            return first.equals(second);
+        }
     }
 
     /** Returns the newer runners of the same job that take this runner's place. */
