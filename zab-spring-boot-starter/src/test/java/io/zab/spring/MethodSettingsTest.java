@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import static io.zab.spring.Contexts.await;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -23,13 +24,17 @@ import io.zab.spring.AnnotatedMethodsTest.Events;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -314,6 +319,50 @@ class MethodSettingsTest {
                     var queue = context.getBean(Zab.class).queue("queue", Codec.bytes());
                     await("it is a dead letter", () -> queue.stats().get().dead() == 1);
                 });
+        assertThat(events.queue).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void decoratorMayRunTheCallOnAnotherThread(boolean waits) {
+        TaskDecorator handingOver = task -> () -> {
+            Executor thread = call -> new Thread(call).start();
+            CompletableFuture<Void> call =
+                    CompletableFuture.runAsync(task, CompletableFuture.delayedExecutor(100, MILLISECONDS, thread));
+            if (waits) {
+                call.join();
+            }
+        };
+        both(() -> events.add("ran"))
+                .withBean(TaskDecorator.class, () -> handingOver)
+                .run(context -> {
+                    assertThat(eventsOfBoth(context)).containsOnly("ran");
+                    Zab zab = context.getBean(Zab.class);
+                    zab.finishBackgroundWork();
+                    assertThat(zab.queue("queue", Codec.bytes()).stats().get().dead())
+                            .isZero();
+                    assertThat(zab.jobControl("job")
+                                    .status()
+                                    .get()
+                                    .orElseThrow()
+                                    .runs(JobStatus.Outcome.SUCCEEDED))
+                            .isOne();
+                });
+    }
+
+    @Test
+    void callThatADecoratorHasNotBegunFailsAndNeverRuns() {
+        List<Runnable> kept = new CopyOnWriteArrayList<>();
+        both(() -> events.add("ran"))
+                .withBean(TaskDecorator.class, () -> task -> () -> kept.add(task))
+                .run(context -> {
+                    context.getBean(ZabTemplate.class).send("queue", "text");
+                    var queue = context.getBean(Zab.class).queue("queue", Codec.bytes());
+                    await("it is a dead letter", () -> queue.stats().get().dead() == 1);
+                });
+
+        kept.forEach(Runnable::run);
+
         assertThat(events.queue).isEmpty();
     }
 

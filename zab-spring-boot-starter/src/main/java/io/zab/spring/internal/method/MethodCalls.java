@@ -9,7 +9,10 @@ import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.queue.ConsumerOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -26,6 +29,9 @@ import org.springframework.util.ReflectionUtils;
 
 /** Applies the application's shutdown timeout, threads, decorators and observations to the annotated methods. */
 final class MethodCalls {
+    /** How long another thread has to begin a call that a decorator has passed to it. */
+    private static final int BEGIN_SECONDS = 5;
+
     private final Duration shutdownTimeout;
     private final boolean virtual;
     private final @Nullable ClassLoader loader;
@@ -85,7 +91,7 @@ final class MethodCalls {
         return new VirtualThreadTaskExecutor("zab-" + name + "-").getVirtualThreadFactory();
     }
 
-    /** Calls the method, and throws what it throws even if a decorator catches that. */
+    /** Calls the method, and throws what it throws even if a decorator catches that or uses another thread. */
     void call(
             String observation,
             Supplier<Observation.Context> context,
@@ -96,7 +102,13 @@ final class MethodCalls {
             throws Exception {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         AtomicBoolean returned = new AtomicBoolean();
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CountDownLatch ended = new CountDownLatch(1);
         Runnable call = () -> {
+            begun.complete(true);
+            if (!begun.join()) {
+                return; // The call has been reported as failed, and may be retried.
+            }
             try {
                 Observation.createNotStarted(observation, context, observations)
                         .contextualName(name)
@@ -106,6 +118,8 @@ final class MethodCalls {
             } catch (Exception | Error e) {
                 failure.set(e);
                 ReflectionUtils.rethrowRuntimeException(e);
+            } finally {
+                ended.countDown();
             }
         };
         try {
@@ -113,18 +127,23 @@ final class MethodCalls {
                 call = decorator.decorate(call);
             }
             call.run();
+            if (begun.completeOnTimeout(false, BEGIN_SECONDS, TimeUnit.SECONDS).get()) {
+                ended.await();
+            }
         } catch (RuntimeException e) {
             if (returned.get() || failure.get() == null) {
                 throw e;
             }
+        } finally {
+            begun.complete(false);
         }
         if (!returned.get()) {
             Throwable thrown = failure.get();
             ReflectionUtils.rethrowException(
                     thrown != null
                             ? thrown
-                            : new IllegalStateException("A TaskDecorator did not run " + method.name()
-                                    + ". Make it run the task on the calling thread"));
+                            : new IllegalStateException("A TaskDecorator did not run " + method.name() + " within "
+                                    + BEGIN_SECONDS + " s. Make it run the task before it returns"));
         }
     }
 }
