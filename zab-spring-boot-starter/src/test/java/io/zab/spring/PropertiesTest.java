@@ -46,6 +46,20 @@ class PropertiesTest {
                 .containsExactly("zab.peers", "zab.data-dir", "zab.tls.shared-key or zab.tls.bundle");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "zab.queues[mail.out].max-bytes,1048576",
+        "zab.queues.mail.maxBytes,1048576",
+        "zab.disk-reserve,0",
+        "zab.recipes.lease,${seconds:60}s",
+        "zab.recipes.lease,PT1M"
+    })
+    void valueWithOnlyOneMeaningIsAccepted(String name, String value) {
+        singleNode(directory)
+                .withPropertyValues(name + "=" + value)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
     @Test
     void sizeIsReadInALocaleWithOtherDigits() {
         Locale before = Locale.getDefault(Locale.Category.FORMAT);
@@ -114,7 +128,6 @@ class PropertiesTest {
             zab.recipes.lease=${seconds} seconds=30   | zab.recipes.lease is "30". Add a unit
             zab.diskReserve=200                  | zab.disk-reserve is "200". Add a unit
             zab.template.buffer-max=64           | zab.template.buffer-max is "64". Add a unit
-            zab.queues[mail.out].max-bytes=64    | zab.queues[mail.out].max-bytes is "64". Add a unit
             zab.zookeeper.enabled=false zab.zookeeper.reap-interval=60 | zab.zookeeper.reap-interval is "60". Add a unit
             \uFEFF=zab.namespace=billing         | byte order mark
             zab.transport.threads=0              | zab.transport.threads is invalid
