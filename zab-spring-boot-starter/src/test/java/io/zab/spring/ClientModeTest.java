@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Gauge;
@@ -62,6 +63,31 @@ class ClientModeTest {
 
     private static ApplicationContextRunner clientOf(TestServer server) {
         return Contexts.client(server, "billing").withPropertyValues("spring.application.name=billing");
+    }
+
+    static class IdleService {
+        @ZabListener("orders")
+        void ship(String order) {}
+
+        @ZabScheduled(name = "report", cron = "0 0 0 1 1 *")
+        void report() {}
+    }
+
+    @Test
+    void idleMethodsStopWithoutAServerLongBeforeTheirSessionOrTimeoutEnds() {
+        try (TestServer server = TestServer.start()) {
+            clientOf(server)
+                    .withPropertyValues("zab.recipes.lease=10m", "spring.lifecycle.timeout-per-shutdown-phase=10m")
+                    .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                    .withBean(IdleService.class)
+                    .run(context -> {
+                        Zab zab = context.getBean(Zab.class);
+                        assertThat(zab.jobControl("report").status().get()).isPresent();
+                        server.closePort();
+
+                        assertTimeoutPreemptively(Contexts.DEADLINE, context::close);
+                    });
+        }
     }
 
     @Test
