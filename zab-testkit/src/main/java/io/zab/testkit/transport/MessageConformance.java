@@ -65,6 +65,23 @@ abstract class MessageConformance extends LinkConformance {
         assertEquals(ping, two.atLeast(1, LinkEvent.Received.class).get(0).message());
     }
 
+    /** Without that field, the leader's wait for slow nodes can make a follower's writes fail. */
+    @Test
+    void heartbeatAckKeepsItsFieldPressing() {
+        TestPeer one = open(1);
+        TestPeer two = open(2);
+        one.link(2);
+        two.link(1);
+        List<Message> sent = List.of(
+                new Message.HeartbeatAck(1, 2, 3, 4, /* pressing= */ true),
+                new Message.HeartbeatAck(1, 2, 4, 5, /* pressing= */ false));
+
+        sent.forEach(message -> one.send(2, message));
+
+        List<LinkEvent.Received> received = two.atLeast(sent.size(), LinkEvent.Received.class);
+        assertEquals(sent, received.stream().map(LinkEvent.Received::message).toList());
+    }
+
     @Test
     void bothDirectionsFlowAtOnceAndLoseNothing() {
         TestPeer one = open(1);

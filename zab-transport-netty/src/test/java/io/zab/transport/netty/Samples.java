@@ -82,6 +82,7 @@ public final class Samples {
         all.add(new Message.Ack(7, 5, LAST));
         all.add(new Message.Heartbeat(7, 5, 99, Zxid.of(4, 17), 1000, 5_000_000));
         all.add(new Message.HeartbeatAck(7, 5, 99, 5_000_000));
+        all.add(new Message.HeartbeatAck(7, 5, 99, 5_000_000, /* pressing= */ true));
         all.add(new Message.HandOver(7, 5, PeerId.of(3), Zxid.of(4, 17)));
         all.add(forward());
         all.add(new Message.ReadIndex(7, 5, 99));
