@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.protocol.state.PeerContext;
 import io.zab.protocol.sync.HistorySender;
+import java.util.List;
 
 /**
  * Keeps a new leader within its first lead until the connected nodes have synchronised (rule L14). A slow node that arrived later
@@ -39,6 +40,19 @@ final class Arrivals {
         }
         hasRunAhead = context.links.all().stream().noneMatch(link -> isArriving(link.peer, required.epoch()));
         return !hasRunAhead;
+    }
+
+    /** Stops waiting for good, and returns the nodes that were still arriving. */
+    List<PeerId> giveUp() {
+        long epoch = context.history.last().epoch();
+        List<PeerId> arriving = hasRunAhead
+                ? List.of()
+                : context.links.all().stream()
+                        .map(link -> link.peer)
+                        .filter(peer -> isArriving(peer, epoch))
+                        .toList();
+        hasRunAhead = true;
+        return arriving;
     }
 
     /** The more a node has shown that it lacks little, the longer the leader waits for it. */

@@ -4,6 +4,8 @@ import io.zab.MountHost.Lane;
 import io.zab.runtime.request.PendingProposal;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -116,6 +118,11 @@ public final class DelayedProposals {
 
     public void removeIf(Predicate<PendingProposal<?>> expired) {
         delayed.removeIf(expired);
+    }
+
+    /** Returns a view of the proposals that wait here. */
+    Collection<PendingProposal<?>> waiting() {
+        return Collections.unmodifiableCollection(delayed);
     }
 
     public boolean isEmpty() {

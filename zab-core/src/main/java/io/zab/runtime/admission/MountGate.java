@@ -6,6 +6,7 @@ import io.zab.NotAppliedException;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.WriteBacklog;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.control.Standing;
 import io.zab.protocol.peer.Peer;
@@ -49,6 +50,7 @@ public final class MountGate {
     private final ArrayDeque<PendingProposal<?>> refused = new ArrayDeque<>();
 
     private final DelayedProposals delayed;
+    private final WriteBacklog backlog;
     private Standing standing = Standing.UNCHECKED;
     private long expiredAtNanos = System.nanoTime();
 
@@ -88,6 +90,7 @@ public final class MountGate {
                 costs,
                 System::nanoTime,
                 log.metrics()::onDelayed);
+        this.backlog = new WriteBacklog(delayed.waiting(), permits::isHalfFull);
     }
 
     /** The state of a node that is not ready may lack the newest sessions. */
@@ -206,6 +209,7 @@ public final class MountGate {
 
     /** Once per round, after all inputs. */
     public void advance(Peer peer, Effects effects, long now) {
+        peer.watchBacklog(backlog);
         delayed.release(peer::submit);
         if (!hasJoined && board.peer().established()) {
             hasJoined = true;

@@ -24,6 +24,20 @@ class PermitsTest {
     }
 
     @Test
+    void isHalfFullByCountOrBytesButNotWithOneLargeRequest() {
+        Permits four = new Permits(4, 100);
+        four.take(PermitKind.WRITE, 60);
+        assertThat(four.isHalfFull()).as("one request").isFalse();
+        four.take(PermitKind.WRITE, 0);
+        assertThat(four.isHalfFull()).as("bytes").isTrue();
+        four.release(1, 60, 0);
+        four.take(PermitKind.WRITE, 50);
+        assertThat(four.isHalfFull()).as("exactly half").isFalse();
+        four.take(PermitKind.WRITE, 0);
+        assertThat(four.isHalfFull()).as("count").isTrue();
+    }
+
+    @Test
     void localReadsHaveSeparateLimit() {
         for (int i = 0; i < 2; i++) {
             assertThat(permits.take(PermitKind.LOCAL_READ, 0)).isTrue();

@@ -29,13 +29,27 @@ class SlowNodeLogTest {
     void eachDecisionToLeaveNodesBehindIsLoggedOnceWithTheirIds() {
         List<String> warnings = new ArrayList<>();
         SlowNodeLog log = new SlowNodeLog(warnings::add);
-        var first = new LeftBehind(List.of(PeerId.of(4)), /* waitsForNone= */ false);
-        var second = new LeftBehind(List.of(PeerId.of(5), PeerId.of(6)), /* waitsForNone= */ true);
+        var first = new LeftBehind(List.of(PeerId.of(4)), LeftBehind.Cause.WEAK);
+        var second = new LeftBehind(List.of(PeerId.of(5), PeerId.of(6)), LeftBehind.Cause.WEAK_AGAIN);
 
         Arrays.asList(null, first, first, null, first, second, second, null).forEach(log::update);
 
         assertThat(warnings).hasSize(3);
         assertThat(warnings.get(1)).startsWith("leaving peers [4] behind").contains("other nodes only");
         assertThat(warnings.get(2)).startsWith("leaving peers [5, 6] behind").contains("no slow nodes");
+    }
+
+    @Test
+    void warningAboutAPressingWriteDoesNotCallTheNodesWeak() {
+        List<String> warnings = new ArrayList<>();
+
+        new SlowNodeLog(warnings::add).update(new LeftBehind(List.of(PeerId.of(4)), LeftBehind.Cause.PRESSING_WRITE));
+
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .startsWith("leaving peers [4] behind")
+                .contains("half of their timeout", "outstandingMax", "no slow nodes")
+                .doesNotContain("than the quorum");
     }
 }
