@@ -52,6 +52,7 @@ public final class Simulate {
                                    is then the initial number of voters.
               --on-disk            Let most nodes keep a database across restarts. Every third seed changes the voters.
               --bad-links          Start with three or five voters, and end with lossy, slow or cut links that stay so.
+              --pacing             Inject no faults, and write more than one slow node of five receives.
               --mishandled         Simulate operator errors with data directories, instead of any other mode.
                                    Single-threaded; takes only the seed options, --failures and --trace.
             Reducing a run:
@@ -77,6 +78,7 @@ public final class Simulate {
             Set.of("--beyond-budget"), Worlds.BEYOND_BUDGET,
             Set.of("--membership"), Worlds.MEMBERSHIP,
             Set.of("--on-disk"), Worlds.ON_DISK,
+            Set.of("--pacing"), Worlds.PACING,
             Set.of("--bad-links"), Worlds.BAD_LINKS,
             Set.of("--bad-links", "--membership"), Worlds.BAD_LINKS_WITH_MEMBERSHIP,
             Set.of("--bad-links", "--on-disk"), Worlds.BAD_LINKS_ON_DISK);
@@ -166,7 +168,8 @@ public final class Simulate {
             case "--lines" -> lines = Integer.parseInt(value);
             case "--threads" -> threads = Integer.parseInt(value);
             case "--failures" -> failuresMax = Integer.parseInt(value);
-            case "--beyond-budget", "--default-timeouts", "--on-disk", "--bad-links", "--membership" -> choose(name);
+            case "--beyond-budget", "--default-timeouts", "--on-disk", "--bad-links", "--membership", "--pacing" ->
+                choose(name);
             case "--mishandled" -> operatorErrors = true;
             case "--trace" -> trace = true;
             case "--hashes" -> hashes = true;

@@ -72,6 +72,10 @@ public interface Worlds {
             trace,
             kept);
 
+    /** Three voters and two observers without faults. Each run ends with a load that is too much for one slow node. */
+    Worlds PACING = (plan, trace, kept) ->
+            new SimCluster(Options.forPacing(plan.seed(), plan.reduction()), Workload.REGISTERS, trace, kept);
+
     /**
      * Creates a simulation without starting it.
      *

@@ -84,9 +84,13 @@ final class Load {
     }
 
     private SimRequest submit(SimProcess process, long waitNanos, RandomGenerator source) {
+        return submit(process, waitNanos, workload.request(source, options.payloadMax));
+    }
+
+    /** Submits one request with this payload, ignoring the in-flight limit. */
+    SimRequest submit(SimProcess process, long waitNanos, byte[] asked) {
         long number = Predicates.request(
                 process.id(), process.incarnation(), process.clients().submitted());
-        byte[] asked = workload.request(source, options.payloadMax);
         ByteBuffer payload =
                 ByteBuffer.allocate(Long.BYTES + asked.length).putLong(number).put(asked);
         return process.clients()

@@ -61,7 +61,7 @@ public final class Options {
     final boolean stragglers;
     final long redialNanos;
     final long writeNanos;
-    final long syncNanos;
+    long syncNanos;
     final long proveNanos;
     final long applyNanos;
     final int groupMax;
@@ -114,13 +114,16 @@ public final class Options {
     boolean transfersOnPoorLinks;
 
     /** Whether a leader waits for slow nodes (rule L14). As on real nodes, it usually does. */
-    final boolean waitsForSlowNodes;
+    boolean waitsForSlowNodes;
 
     /** The machine whose links carry no timed pings, as with some transports; or 0. */
     int untimed;
 
     /** Whether the run ends with a {@link LastingLinkFault}. */
     boolean badLinks;
+
+    /** Whether the run ends with a {@link PacingCheck}. */
+    boolean pacing;
 
     /**
      * Derives all options from the seed.
@@ -184,6 +187,28 @@ public final class Options {
         return options.withGradedLinks();
     }
 
+    /**
+     * Derives the options of a run without faults that ends with a {@link PacingCheck}. Three voters and two observers have the default
+     * timeouts, and in half of the seeds slow fsyncs.
+     */
+    public static Options forPacing(long seed, Reduction reduction) {
+        Setup setup = new Setup(PacingCheck.LARGE_BYTES, Integer.MAX_VALUE, new TreeSet<>(), true, true);
+        Options options = new Options(
+                seed, new Layout(3, 0, 2), 1, reduction.only(Set.of()).load(0, 0), setup, true, PacingCheck.LIMITS);
+        SplittableRandom disks = Randoms.of(seed, "slow fsyncs");
+        if (disks.nextBoolean()) {
+            options.syncNanos = disks.nextLong(millis(10), millis(40));
+        }
+        options.pacing = true;
+        return Randoms.of(seed, "waits for slow nodes").nextInt(8) > 0 ? options : options.withoutWait();
+    }
+
+    /** Lets no leader of this run wait for slow nodes. Call it before the options are used. */
+    Options withoutWait() {
+        waitsForSlowNodes = false;
+        return this;
+    }
+
     /** Prepares a run that requires a leader with a poor link to give way. Its clocks are exact, because drift makes pings late. */
     public Options withGradedLinks() {
         transfersOnPoorLinks = true;
@@ -206,16 +231,32 @@ public final class Options {
             Setup setup,
             boolean membership,
             PeerSettings.@Nullable Limits loadLimits) {
+        this(seed, chooseLayout(seed, peers, membership), steps, reduction, setup, membership, loadLimits);
+    }
+
+    private static Layout chooseLayout(long seed, int peers, boolean membership) {
+        if (membership) {
+            return Layout.choose(Randoms.of(seed, "layout"), peers);
+        }
+        return new Layout(peers == 0 ? PEERS[Randoms.of(seed, "options").nextInt(PEERS.length)] : peers, 0, 0);
+    }
+
+    private Options(
+            long seed,
+            Layout layout,
+            int steps,
+            Reduction reduction,
+            Setup setup,
+            boolean membership,
+            PeerSettings.@Nullable Limits loadLimits) {
         this.loaded = loadLimits != null;
         this.membership = membership;
         this.reduction = reduction;
         this.healsAll = setup.healsAll();
         SplittableRandom random = Randoms.of(seed, "options");
         this.seed = seed;
-        int drawn = PEERS[random.nextInt(PEERS.length)];
-        this.layout = membership
-                ? Layout.choose(Randoms.of(seed, "layout"), peers)
-                : new Layout(peers == 0 ? drawn : peers, 0, 0);
+        var unused = random.nextInt(PEERS.length); // The first value has chosen the cluster size.
+        this.layout = layout;
         this.peers = layout.size();
         SplittableRandom triggers = Randoms.of(seed, "aim");
         this.trigger = membership && triggers.nextBoolean()
@@ -406,6 +447,7 @@ public final class Options {
         }
         return "seed=" + seed + " peers=" + peers + (membership ? " " + layout : "")
                 + (databases ? " with databases" : "") + (badLinks ? " with bad links" : "")
+                + (pacing ? " with a slow node" : "")
                 + (transfersOnPoorLinks ? "" : " transferOnPoorLinks=false")
                 + (waitsForSlowNodes ? "" : " waitForSlowNodes=false")
                 + (untimed == 0 ? "" : " with untimed pings at " + untimed) + " steps=" + steps

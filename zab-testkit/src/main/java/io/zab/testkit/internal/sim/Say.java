@@ -55,7 +55,7 @@ public final class Say {
         } else if (message instanceof Message.Heartbeat m) {
             return "HEARTBEAT " + m.sequence() + " commit " + m.commit();
         } else if (message instanceof Message.HeartbeatAck m) {
-            return "HB-ACK " + m.sequence();
+            return "HB-ACK " + m.sequence() + (m.pressing() ? " pressing" : "");
         } else if (message instanceof Message.HandOver m) {
             return "HANDOVER to " + m.target() + " commit " + m.commit();
         } else if (message instanceof Message.Forward m) {

@@ -53,7 +53,7 @@ public final class SimClients {
 
     /** Submits a request. {@code onApplied} receives the zxid at which it is applied. */
     public SimRequest submit(ByteBuffer payload, long number, long deadlineNanos, Consumer<Zxid> onApplied) {
-        SimRequest request = new SimRequest(number, payload, deadlineNanos, onApplied);
+        SimRequest request = new SimRequest(number, payload, deadlineNanos, deadlineNanos - process.clock(), onApplied);
         submitted++;
         outstanding++;
         environment.model().listeners().submitted(model, number);

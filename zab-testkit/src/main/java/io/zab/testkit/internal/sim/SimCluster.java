@@ -153,6 +153,9 @@ public final class SimCluster implements Environment {
             if (options.badLinks && healTime != null) {
                 new LastingLinkFault(this, options, operator).run(until);
             }
+            if (options.pacing && healTime != null) {
+                new PacingCheck(this, options).run(until);
+            }
         }
         if (areGuaranteesVoid()) {
             return;

@@ -11,16 +11,18 @@ public final class SimRequest implements WriteRequest {
     private final long number;
     private final ByteBuffer payload;
     private final long deadlineNanos;
+    private final long timeoutNanos;
     private final Consumer<Zxid> client;
     private Consumer<Outcome> onFailure = outcome -> {};
     private boolean done;
     private boolean applied;
 
     /** @param client receives the zxid at which the request is applied */
-    SimRequest(long number, ByteBuffer payload, long deadlineNanos, Consumer<Zxid> client) {
+    SimRequest(long number, ByteBuffer payload, long deadlineNanos, long timeoutNanos, Consumer<Zxid> client) {
         this.number = number;
         this.payload = payload;
         this.deadlineNanos = deadlineNanos;
+        this.timeoutNanos = timeoutNanos;
         this.client = client;
     }
 
@@ -66,6 +68,17 @@ public final class SimRequest implements WriteRequest {
     @Override
     public long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    @Override
+    public long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    /** Simulated clients do not wait for a permit. */
+    @Override
+    public boolean failsWhenFull() {
+        return true;
     }
 
     @Override
