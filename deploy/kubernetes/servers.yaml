@@ -133,7 +133,7 @@ spec:
             preStop:
               sleep: {seconds: 10}
           startupProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/started, port: http}
             periodSeconds: 5
             failureThreshold: 60
           livenessProbe:

@@ -25,6 +25,18 @@ paths:
         '503':
           description: The check failed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
+  /health/started:
+    get:
+      operationId: checkStarted
+      summary: Check whether the node has opened its data directory and started.
+      tags: [health]
+      x-right: nothing
+      security: []
+      responses:
+        '200': {$ref: '#/components/responses/Health'}
+        '503':
+          description: The check failed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
   /health/ready:
     get:
       operationId: checkReady

@@ -377,33 +377,29 @@ class ArchitectureTest {
         Map<String, Set<String>> exports = module.exports().stream()
                 .collect(Collectors.toMap(ModuleDescriptor.Exports::source, ModuleDescriptor.Exports::targets));
         assertThat(exports)
-                .isEqualTo(Map.of(
-                        API,
-                        Set.of(),
-                        MESSAGE,
-                        Set.of(),
-                        TRANSPORT,
-                        Set.of(),
-                        CODEC,
-                        Set.of("io.zab.recipes", "io.zab.testkit"),
-                        COLLECT,
-                        Set.of("io.zab.recipes", "io.zab.zookeeper"),
-                        CONCURRENT,
-                        Set.of(
-                                "io.zab.embedded",
-                                "io.zab.recipes",
-                                "io.zab.sqlite",
-                                "io.zab.testkit",
-                                "io.zab.transport.netty",
-                                "io.zab.zookeeper"),
-                        PROTOCOL,
-                        Set.of("io.zab.testkit"),
-                        PEER,
-                        Set.of("io.zab.testkit"),
-                        ON_DISK,
-                        Set.of("io.zab.testkit"),
-                        STORAGE,
-                        Set.of("io.zab.testkit")));
+                .isEqualTo(Map.ofEntries(
+                        Map.entry(API, Set.of()),
+                        Map.entry(MESSAGE, Set.of()),
+                        Map.entry(TRANSPORT, Set.of()),
+                        Map.entry(CODEC, Set.of("io.zab.recipes", "io.zab.testkit")),
+                        Map.entry(COLLECT, Set.of("io.zab.recipes", "io.zab.zookeeper")),
+                        Map.entry(
+                                CONCURRENT,
+                                Set.of(
+                                        "io.zab.embedded",
+                                        "io.zab.http",
+                                        "io.zab.recipes",
+                                        "io.zab.sqlite",
+                                        "io.zab.testkit",
+                                        "io.zab.transport.netty",
+                                        "io.zab.zookeeper")),
+                        Map.entry(PROTOCOL, Set.of("io.zab.testkit")),
+                        Map.entry(PEER, Set.of("io.zab.testkit")),
+                        Map.entry(ON_DISK, Set.of("io.zab.testkit")),
+                        Map.entry(STORAGE, Set.of("io.zab.testkit")),
+                        Map.entry(DISK, Set.of("io.zab.http")),
+                        Map.entry(RUNTIME, Set.of("io.zab.http")),
+                        Map.entry(RUNTIME + ".admission", Set.of("io.zab.http"))));
         assertThat(module.isOpen()).isFalse();
     }
 

@@ -41,7 +41,7 @@ public final class Standalone {
         ZabNode node = open(builder);
         try {
             Startup.await(node, READY_TIMEOUT);
-            LOG.info("zab runs standalone: it opens no port, and coordinates nothing with other processes");
+            LOG.info("zab runs standalone: it has no peers, and coordinates nothing with other processes");
             return node;
         } catch (TimeoutException e) {
             node.close();

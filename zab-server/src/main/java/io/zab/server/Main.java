@@ -2,6 +2,7 @@ package io.zab.server;
 
 import io.zab.server.cli.ServerCommands;
 import io.zab.server.client.NodeClient;
+import io.zab.server.http.HttpServer;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
 import java.io.PrintStream;
@@ -17,8 +18,8 @@ public final class Main {
 
     /** Runs a command as the only work of this process, and exits with its status. */
     public static void runAndExit(ToIntFunction<Terminal> command) {
-        // Otherwise Jetty starts the MBean server to find this number, and Netty loads Flight Recorder.
-        System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
+        HttpServer.avoidMBeanServer();
+        // Otherwise Netty loads Flight Recorder.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         System.setOut(new PrintStream(System.out, true, Terminal.charset()));
         System.setErr(new PrintStream(System.err, true, Terminal.charset()));

@@ -13,6 +13,11 @@ public enum Launcher {
         this.label = label;
     }
 
+    /** Returns whether zab runs in someone else's process. */
+    public boolean isApplication() {
+        return this == ZAB || this == SPRING;
+    }
+
     @Override
     public String toString() {
         return label;

@@ -1,5 +1,6 @@
 package io.zab.embedded.internal;
 
+import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -8,4 +9,9 @@ public final class ZabLog {
     public static final Logger LOG = LoggerFactory.getLogger("io.zab.embedded.Zab");
 
     private ZabLog() {}
+
+    /** Returns the application's logging to zab-http, in whose jar the name {@code LoggerFactory} means another class. */
+    public static ILoggerFactory factory() {
+        return LoggerFactory.getILoggerFactory();
+    }
 }

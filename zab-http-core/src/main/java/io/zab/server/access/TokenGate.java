@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Admits a request if its bearer token has the rights that its route needs. */
 final class TokenGate implements Gate {
@@ -34,6 +35,16 @@ final class TokenGate implements Gate {
         if (need == Need.NOTHING) {
             return Decision.ADMITTED;
         }
+        return authorize(request, need, routes);
+    }
+
+    /** Returns the request's token if it may read the status, and otherwise null. */
+    @Nullable
+    Token monitor(Request request) {
+        return authorize(request, Need.READ_OR_ADMIN, List.of()).token();
+    }
+
+    private Decision authorize(Request request, @Nullable Need need, List<Route> routes) {
         String header = request.header("Authorization");
         Matcher bearer = BEARER.matcher(header == null ? "" : header);
         if (!bearer.matches()) {

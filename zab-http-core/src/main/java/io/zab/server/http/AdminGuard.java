@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import io.zab.embedded.internal.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,10 @@ final class AdminGuard {
             return Response.error(
                     403,
                     "This route accepts only direct connections from a loopback address. Run the command on the node's"
-                            + " machine, with a server address such as 127.0.0.1:8081. The host of its --http option must"
-                            + " be a loopback address or 0.0.0.0. To administer it from other machines, start it with --http-tokens");
+                            + " machine, with a server address such as 127.0.0.1:8081. The host of its "
+                            + request.settingName(Key.HTTP_ADDRESS) + " must"
+                            + " be a loopback address or 0.0.0.0. To administer it from other machines, start it with "
+                            + request.settingName(Key.HTTP_TOKENS));
         }
         String host = request.header("Host");
         if (host == null || !LocalGate.isLocal(host)) {

@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import io.zab.embedded.internal.Key;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class BrowserGuard {
                         request,
                         403,
                         "A browser must reach this node by its IP address, as localhost or with HTTPS."
-                                + " To use a host name, start the node with --http-tokens");
+                                + " To use a host name, start the node with " + request.settingName(Key.HTTP_TOKENS));
     }
 
     /** PowerShell also calls itself Mozilla, and Node.js also sends a language, but neither does both. */

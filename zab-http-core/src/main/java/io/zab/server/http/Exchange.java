@@ -85,7 +85,8 @@ final class Exchange {
                                 && client.getAddress().isLoopbackAddress(),
                         // Jetty's isSecure() would also believe a request line with an https URL.
                         endPoint instanceof SslConnection.SslEndPoint,
-                        null));
+                        null,
+                        exchanges.settingNames));
     }
 
     private static @Nullable String joined(List<String> values) {
@@ -140,7 +141,7 @@ final class Exchange {
                 .read()
                 .thenCompose(body -> {
                     bodyUnread = false;
-                    return exchanges.route(headers.with(body, waited));
+                    return exchanges.route(headers.with(body, waited), threads);
                 })
                 .thenCompose(reply -> {
                     progress.hold(null);
@@ -189,7 +190,7 @@ final class Exchange {
         CompletableFuture<Void> reserved = reserve(budget, bytes + margin);
         if (isRead()) {
             releaseBody();
-            return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited)))
+            return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited), threads))
                     .thenCompose(this::admit);
         }
         return reserved.handle((granted, timeout) ->

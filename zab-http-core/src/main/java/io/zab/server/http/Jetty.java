@@ -5,7 +5,6 @@ import io.zab.server.json.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.HttpHeader;
@@ -30,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Configures, starts and stops Jetty. */
 final class Jetty {
-    /** Jetty keeps up to four for itself. The others serve the requests if the process can start no more. */
-    private static final int THREADS_MIN = 6;
+    /** Jetty keeps two for itself. The others serve the requests if the process can start no more. */
+    private static final int THREADS_MIN = 4;
 
     private static final int THREADS_MAX = 16;
+    private static final long STOP_MILLIS = 10_000;
     private static final int BACKLOG = 1_024;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
     private static final int SEND_BUFFER_BYTES = 256 * 1024;
@@ -42,8 +42,14 @@ final class Jetty {
     private final ServerConnector connector;
 
     /** Creates a server that does not listen yet. */
-    Jetty(InetSocketAddress address, Bounds bounds, Exchanges exchanges, @Nullable Supplier<SSLContext> https) {
-        server = new Server(threads(), new ScheduledExecutorScheduler("kv-http-timer", true), null);
+    Jetty(
+            InetSocketAddress address,
+            Bounds bounds,
+            Exchanges exchanges,
+            @Nullable Supplier<SSLContext> https,
+            PortThreads threads) {
+        HttpServer.avoidMBeanServer();
+        server = new Server(pool(threads), new ScheduledExecutorScheduler(exchanges.timer), null);
         connector = new ServerConnector(server, 1, 1, protocols(https));
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
@@ -77,26 +83,36 @@ final class Jetty {
         return new ConnectionFactory[] {new DetectorConnectionFactory(tls), http};
     }
 
-    private static QueuedThreadPool threads() {
-        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, THREADS_MIN) {
-            /** The job is queued by now, so at the process's thread limit it waits for one of the other threads. */
-            @Override
-            protected void startThread() {
-                var unused = ThreadLimit.tryStart(super::startThread);
-            }
+    private static QueuedThreadPool pool(PortThreads factory) {
+        // A thread that Jetty reserves would not take a queued job.
+        QueuedThreadPool threads =
+                new QueuedThreadPool(
+                        THREADS_MAX,
+                        THREADS_MIN,
+                        Exchanges.SPARE_THREAD_MILLIS,
+                        0,
+                        null,
+                        null,
+                        factory.named("zab-http")) {
+                    /** The job is queued by now, so at the process's thread limit it waits for one of the other threads. */
+                    @Override
+                    protected void startThread() {
+                        var unused = ThreadLimit.tryStart(super::startThread);
+                    }
 
-            @Override
-            protected void runJob(Runnable job) {
-                try {
-                    job.run();
-                } catch (OutOfMemoryError e) {
-                    Exchanges.reportFatal(e);
-                }
-            }
-        };
-        threads.setName("kv-http");
-        threads.setDaemon(true);
-        threads.setStopTimeout(0);
+                    @Override
+                    protected void runJob(Runnable job) {
+                        try {
+                            job.run();
+                        } catch (OutOfMemoryError e) {
+                            Exchanges.reportFatal(e);
+                        }
+                    }
+                };
+        threads.setName("zab-http");
+        threads.setMaxEvictCount(THREADS_MAX);
+        // Without a timeout, Jetty would not wake its idle threads to end them.
+        threads.setStopTimeout(STOP_MILLIS);
         return threads;
     }
 
@@ -123,8 +139,6 @@ final class Jetty {
     void listen() throws IOException {
         try {
             server.start();
-            // This starts the timer's thread, which a process at its limit could not do for the first connection.
-            server.getScheduler().schedule(() -> {}, 0, TimeUnit.SECONDS);
         } catch (IOException e) {
             // Jetty's message repeats the address, and its cause has the reason.
             throw e.getCause() instanceof IOException reason ? reason : e;

@@ -1,14 +1,16 @@
 package io.zab.server.http;
 
 import java.util.List;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /** Repeats tasks whatever they throw. An executor alone would silently cancel a task at its first failure. */
 public final class Periodic {
+    static final long BUSY_GAP_MILLIS = 100;
+
     private Periodic() {}
 
     /** Runs the task until the executor is shut down, and logs each failure with {@code warning}. */
@@ -18,22 +20,46 @@ public final class Periodic {
                 () -> attempt(task, log, warning), gapMillis, gapMillis, TimeUnit.MILLISECONDS);
     }
 
-    /** Like {@link #repeat}, but asks for each gap. It occupies one of the executor's threads. */
-    public static void loop(
-            ExecutorService executor, LongSupplier gapMillis, List<Runnable> tasks, Logger log, String warning) {
+    /**
+     * Like {@link #repeat}, but runs the tasks every {@value #BUSY_GAP_MILLIS} ms while there is work for them. If a full
+     * heap loses one of those runs, the next regular one resumes them.
+     *
+     * @param executor has one thread
+     */
+    public static void sweep(
+            ScheduledExecutorService executor,
+            long idleGapMillis,
+            BooleanSupplier isIdle,
+            List<Runnable> tasks,
+            Logger log,
+            String warning) {
         Runnable[] all = tasks.toArray(Runnable[]::new); // An iterator could run out of memory.
-        executor.execute(() -> {
-            while (!executor.isShutdown()) {
+        class Sweep {
+            private boolean extraRunDue;
+
+            void run() {
                 for (Runnable task : all) {
                     attempt(task, log, warning);
                 }
-                try {
-                    Thread.sleep(gapMillis.getAsLong());
-                } catch (InterruptedException e) {
-                    // Only a shutdown ends the loop.
+                if (!extraRunDue && !isIdle.getAsBoolean()) {
+                    try {
+                        var unused = executor.schedule(this::runExtra, BUSY_GAP_MILLIS, TimeUnit.MILLISECONDS);
+                        extraRunDue = true;
+                    } catch (RejectedExecutionException e) {
+                        // The executor has been shut down.
+                    }
                 }
             }
-        });
+
+            void runExtra() {
+                extraRunDue = false;
+                run();
+            }
+        }
+        Sweep sweep = new Sweep();
+        Runnable regular = sweep::run;
+        var unused = executor.scheduleWithFixedDelay(
+                () -> attempt(regular, log, warning), 0, idleGapMillis, TimeUnit.MILLISECONDS);
     }
 
     private static void attempt(Runnable task, Logger log, String warning) {

@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import io.zab.embedded.internal.Key;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,7 +23,16 @@ public final class Request {
     private final Client client;
 
     /** What the server knows about the sender, apart from its headers. */
-    record Client(String address, boolean loopback, boolean secure, Gate.@Nullable Token token) {}
+    record Client(
+            String address,
+            boolean loopback,
+            boolean secure,
+            Gate.@Nullable Token token,
+            Function<Key, String> settingNames) {
+        Client(String address, boolean loopback, boolean secure, Gate.@Nullable Token token) {
+            this(address, loopback, secure, token, Key::flag);
+        }
+    }
 
     /** Creates a request whose only headers are its conditions. */
     public Request(
@@ -102,7 +112,12 @@ public final class Request {
                 headers,
                 body,
                 waited,
-                new Client(client.address, client.loopback, client.secure, token));
+                new Client(client.address, client.loopback, client.secure, token, client.settingNames));
+    }
+
+    /** Returns the name under which the operator of this node would change a setting. */
+    public String settingName(Key key) {
+        return client.settingNames.apply(key);
     }
 
     /** Returns the token that the {@link Gate} has accepted; null on a node without tokens. */

@@ -1,5 +1,6 @@
 package io.zab.server.recipes;
 
+import io.zab.embedded.internal.Key;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.recipes.internal.node.console.Operations;
@@ -68,6 +69,7 @@ final class ConsoleRoutes {
     /** Returns the reason for each action that this client may not perform. */
     private static Map<String, String> denied(Request request) {
         Gate.Token token = request.token();
+        String withoutTokens = "Without " + request.settingName(Key.HTTP_TOKENS);
         Map<String, String> reasons = new LinkedHashMap<>();
         for (OperatorAction action : OperatorAction.values()) {
             boolean allowed = need(action) == Need.ADMIN ? request.mayAdminister() : token == null || token.writes();
@@ -76,7 +78,7 @@ final class ConsoleRoutes {
                 reasons.put(
                         action.toString(),
                         token == null
-                                ? "Without --http-tokens, only the node's own machine may end a run or a hold."
+                                ? withoutTokens + ", only the node's own machine may end a run or a hold."
                                 : "The token lacks " + need(action).describe() + ".");
             }
         }
@@ -84,7 +86,7 @@ final class ConsoleRoutes {
             reasons.put(
                     "purge",
                     token == null
-                            ? "Without --http-tokens, only the node's own machine may purge."
+                            ? withoutTokens + ", only the node's own machine may purge."
                             : "The token lacks " + Need.ADMIN.describe() + ".");
         }
         return reasons;

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -33,24 +32,18 @@ import org.slf4j.LoggerFactory;
  * Serves the recipes of one node: maps failures to responses, and expires the handles (lock requests,
  * receipts and workers) that HTTP clients no longer renew. Thread-safe.
  */
-public final class RecipeRoutes implements RouteTable, AutoCloseable {
+public final class RecipeRoutes implements RouteTable {
     /** The longest queue message, in bytes. The codec puts a length before it. */
     public static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
 
     private static final Logger LOG = LoggerFactory.getLogger(RecipeRoutes.class);
-    private static final long SWEEP_MILLIS = 100;
 
     private final ZabNode node;
     private final Coordination zab;
     private final List<Route> table;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "recipe-routes");
-        thread.setDaemon(true);
-        return thread;
-    });
 
-    /** Creates the routes of a started node that has the mount of {@code zab}. */
-    public RecipeRoutes(ZabNode node, Coordination zab, OwnershipLog ownership) {
+    /** Creates the routes of a started node that has the mount of {@code zab}. The timer expires their handles. */
+    public RecipeRoutes(ZabNode node, Coordination zab, OwnershipLog ownership, ScheduledExecutorService timer) {
         this.node = node;
         this.zab = zab;
         int id = node.status().id().value();
@@ -75,11 +68,10 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
                 .toList();
         List<Runnable> sweeps = List.of(locks::sweep, queues::sweep, work::sweep, ownership::sample);
         // A lock request or worker that begins during a long gap cannot expire before its end.
-        Periodic.loop(
+        Periodic.sweep(
                 timer,
-                () -> locks.isIdle() && queues.isIdle() && work.isIdle() && !ownership.isEnabled()
-                        ? Ttl.MIN_MILLIS
-                        : SWEEP_MILLIS,
+                Ttl.MIN_MILLIS,
+                () -> locks.isIdle() && queues.isIdle() && work.isIdle() && !ownership.isEnabled(),
                 sweeps,
                 LOG,
                 "could not expire a handle");
@@ -189,11 +181,5 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
         return Response.json(
                 status,
                 outcome == null ? Json.object("error", message) : Json.object("error", message, "outcome", outcome));
-    }
-
-    /** Stops expiring handles. Call this after closing the node, which ends them all. */
-    @Override
-    public void close() {
-        timer.shutdownNow();
     }
 }

@@ -25,11 +25,11 @@ class HttpsCertificateTest {
 
     @Test
     void warnsOnceForEachCertificateThatExpiresSoon() throws Exception {
-        issue(10);
+        issue(directory, 10);
         HttpsCertificate certificate = new HttpsCertificate(directory.resolve("api.pem"), directory.resolve("api.key"));
         assertWarnsOnce(certificate);
 
-        issue(20);
+        issue(directory, 20);
         assertWarnsOnce(certificate);
     }
 
@@ -51,7 +51,8 @@ class HttpsCertificateTest {
                 .contains("api.pem", "expires at " + certificate.keys().expiry());
     }
 
-    private void issue(int daysLeft) throws Exception {
+    /** Writes api.pem and api.key. */
+    static void issue(Path directory, int daysLeft) throws Exception {
         Path file = directory.resolve(daysLeft + ".p12");
         Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         var command = new ProcessBuilder(keytool.toString(), "-keystore", file.toString(), "-storepass", PASSWORD);
@@ -59,16 +60,18 @@ class HttpsCertificateTest {
         command.command().addAll(List.of(flags.split(" ")));
         assertThat(command.start().waitFor()).isZero();
         KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
-        write("api.pem", "CERTIFICATE", store.getCertificate("key").getEncoded());
         write(
-                "api.key",
+                directory.resolve("api.pem"),
+                "CERTIFICATE",
+                store.getCertificate("key").getEncoded());
+        write(
+                directory.resolve("api.key"),
                 "PRIVATE KEY",
                 store.getKey("key", PASSWORD.toCharArray()).getEncoded());
     }
 
-    private void write(String name, String label, byte[] der) throws IOException {
+    private static void write(Path file, String label, byte[] der) throws IOException {
         String body = Base64.getMimeEncoder().encodeToString(der);
-        Files.writeString(
-                directory.resolve(name), "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n");
+        Files.writeString(file, "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n");
     }
 }

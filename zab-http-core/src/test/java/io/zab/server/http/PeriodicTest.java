@@ -12,14 +12,20 @@ import org.slf4j.helpers.NOPLogger;
 class PeriodicTest {
     @Test
     void loopSurvivesErrorsAndInterruptsUntilItsExecutorIsShutDown() throws Exception {
-        var executor = Executors.newSingleThreadExecutor();
+        var executor = Executors.newSingleThreadScheduledExecutor();
         CountDownLatch runs = new CountDownLatch(3);
         Runnable failing = () -> {
             Thread.currentThread().interrupt();
             throw new OutOfMemoryError("expected by the test");
         };
         try {
-            Periodic.loop(executor, () -> 1, List.of(failing, runs::countDown), NOPLogger.NOP_LOGGER, "failed");
+            Periodic.sweep(
+                    executor,
+                    3_600_000,
+                    () -> false,
+                    List.of(failing, runs::countDown),
+                    NOPLogger.NOP_LOGGER,
+                    "failed");
 
             assertThat(runs.await(60, TimeUnit.SECONDS)).isTrue();
         } finally {

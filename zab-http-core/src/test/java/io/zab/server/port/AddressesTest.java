@@ -75,7 +75,7 @@ class AddressesTest {
     @ParameterizedTest
     @ValueSource(strings = {"8081", ":8081", "8081\r", " '127.0.0.1:8081' ", "http://127.0.0.1:8081/"})
     void listenAddressAcceptsCommonForms(String text) {
-        assertThat(Addresses.listen(text, false)).isEqualTo(new InetSocketAddress("127.0.0.1", 8081));
+        assertThat(Addresses.listen("--http", text, false)).isEqualTo(new InetSocketAddress("127.0.0.1", 8081));
     }
 
     @ParameterizedTest
@@ -92,7 +92,7 @@ class AddressesTest {
             })
     void listenErrorNamesTheCause(String text, String cause) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Addresses.listen(text, false))
+                .isThrownBy(() -> Addresses.listen("--http", text, false))
                 .withMessageStartingWith("--http")
                 .withMessageContaining(cause);
     }

@@ -45,7 +45,7 @@ class TokenGateTest {
 
     /** A method and paths, and the rights of which each suffices. */
     private static final String EXPECTED = """
-            GET /health/live /health/ready /health/safe-to-restart / /live/icon.svg /live/page.css /live/uplot.css | open
+            GET /health/live /health/started /health/ready /health/safe-to-restart / /live/icon.svg /live/page.css /live/uplot.css | open
             GET /live/page.js /live/dom.js /live/token.js /live/nodes.js /live/members.js /live/charts.js | open
             GET /live/failover.js /live/recipes.js /live/zookeeper.js /live/uplot.js | open
             GET /status /members /metrics /holds/a | read admin

@@ -246,6 +246,7 @@ class OpenApiTest {
 
     private void callCluster() throws Exception {
         call("GET /health/live");
+        call("GET /health/started");
         call("GET /health/ready");
         servers.await(server, "/health/safe-to-restart", check -> true);
         call("GET /health/safe-to-restart");

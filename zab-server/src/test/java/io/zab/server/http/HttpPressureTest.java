@@ -72,7 +72,7 @@ class HttpPressureTest {
                 client.close();
             }
             node.stop();
-            assertThat(node.logTail()).doesNotContain("jetty", "kv-http");
+            assertThat(node.logTail()).doesNotContain("jetty", "zab-http");
         } finally {
             node.kill();
         }

@@ -8,6 +8,7 @@ import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
 import io.zab.ResultLostException;
+import io.zab.embedded.internal.Key;
 import io.zab.server.Waits;
 import io.zab.server.json.JsonReader;
 import io.zab.server.kv.FakeNode;
@@ -71,7 +72,8 @@ class HttpServerTest {
 
     @Test
     void closeDoesNotWaitForJettyToLoad() {
-        HttpServer loading = new HttpServer(server.address(), Bounds.forHeap(256 << 20), null, task -> {});
+        HttpServer loading = new HttpServer(
+                server.address(), Bounds.forHeap(256 << 20), null, new PortThreads(), Key::flag, task -> {});
 
         assertThat(CompletableFuture.runAsync(loading::close)).succeedsWithin(Duration.ofSeconds(30));
     }

@@ -49,9 +49,9 @@ public final class ServedCluster implements AutoCloseable {
             return parts;
         });
         for (int id : cluster.ids()) {
-            RecipeRoutes recipes =
-                    new RecipeRoutes(cluster.node(id), cluster.get(id).zab(), ownership);
             HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            RecipeRoutes recipes =
+                    new RecipeRoutes(cluster.node(id), cluster.get(id).zab(), ownership, server.timer());
             server.serve(recipes.or(new LeaderRoute(cluster.node(id)))
                     .or(new MembersRoute(cluster.node(id), true))
                     .or(new ReplicasRoute(cluster.node(id)))
@@ -93,7 +93,6 @@ public final class ServedCluster implements AutoCloseable {
     @Override
     public void close() {
         cluster.close();
-        routes.forEach(RecipeRoutes::close);
         servers.forEach(HttpServer::close);
     }
 }

@@ -46,7 +46,12 @@ class InternalPackagesTest {
 
     /** The compiler does not check automatic modules, but the module path and a release's Javadoc do. */
     @ParameterizedTest
-    @CsvSource({"zab-spring-boot-starter, io.zab.spring", "zab-micrometer, io.zab.micrometer"})
+    @CsvSource({
+        "zab-spring-boot-starter, io.zab.spring",
+        "zab-micrometer, io.zab.micrometer",
+        "zab-micrometer, io.zab.http",
+        "zab-http-core, io.zab.http"
+    })
     void automaticModuleImportsOnlyPackagesThatAreExportedToIt(String folder, String name) throws IOException {
         Set<String> hidden = new TreeSet<>();
         for (ModuleDescriptor module : modules()) {

@@ -69,7 +69,7 @@ final class ConsumerProject {
     static List<String> bootVersions() throws XPathExpressionException {
         Path pom = MODULE.resolve("pom.xml");
         return List.of(
-                read(pom, "spring-boot.version"),
+                read(ROOT.resolve("pom.xml"), "spring-boot.version"),
                 read(pom, "spring-boot-4.version"),
                 read(pom, "spring-boot.newest.version"));
     }

@@ -1,0 +1,98 @@
+package io.zab.server.cli;
+
+import static io.zab.server.program.ExitStatus.DONE;
+import static io.zab.server.program.ExitStatus.FAILED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.embedded.TestServer;
+import io.zab.embedded.Zab;
+import io.zab.testkit.transport.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands against the port of an application. */
+@Tag("integration")
+class ApplicationCommandsTest {
+    private final int port = FreePorts.ports(1).get(0);
+
+    @TempDir
+    Path directory;
+
+    private Path tokens;
+
+    @BeforeEach
+    void writeTokens() throws Exception {
+        tokens = Files.writeString(directory.resolve("tokens"), "operator-0123456789 read,write,admin");
+    }
+
+    private Zab start(Map<?, ?> own) {
+        Properties settings = new Properties();
+        settings.putAll(own);
+        settings.putAll(Map.of("zab.http.address", port, "zab.http.tokens", tokens));
+        return Zab.start(settings);
+    }
+
+    private Zab startNode() {
+        return start(Map.of("zab.standalone", true, "zab.data-dir", directory.resolve("data")));
+    }
+
+    private CommandRun run(int status, Object... command) throws Exception {
+        return CommandRun.expect(
+                status,
+                Stream.concat(
+                                Stream.of(command),
+                                Stream.of("--server", port, "--token-file", tokens, "--timeout", 50_000))
+                        .toArray());
+    }
+
+    @Test
+    void operatesAStandaloneNode() throws Exception {
+        try (Zab unused = startNode()) {
+            Path backup = directory.resolve("backup");
+
+            assertThat(run(DONE, "status").out()).contains("ready      yes");
+            run(DONE, "config", "put", "limit", "5");
+            assertThat(run(DONE, "config", "get", "limit").out()).contains("5");
+            run(DONE, "backup", "--out", backup);
+            CommandRun.expect(DONE, "check-backup", "--from", backup);
+        }
+    }
+
+    @Test
+    void commandsOfTheStoreSayWhyTheyDoNotApply() throws Exception {
+        try (Zab unused = startNode()) {
+            for (String command : List.of("put a 1", "get a", "delete a")) {
+                assertThat(run(FAILED, (Object[]) command.split(" ")).err())
+                        .as(command)
+                        .contains("no key-value store", "zab config");
+            }
+        }
+    }
+
+    @Test
+    void commandsSayThatAClientHasNoNode() throws Exception {
+        try (TestServer server = TestServer.start();
+                Zab unused = start(server.clientProperties("shop"))) {
+            for (String command : List.of(
+                    "status",
+                    "members",
+                    "compare",
+                    "snapshot",
+                    "transfer",
+                    "put a 1",
+                    "config get a",
+                    "backup --out " + directory.resolve("backup"))) {
+                CommandRun run = run(FAILED, (Object[]) command.split(" ", 3));
+                assertThat(run.out() + run.err()).as(command).contains("has no node");
+            }
+        }
+    }
+}
