@@ -54,6 +54,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     private final List<Session> sessions = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
+    private List<String> linkSettings = List.of();
     private List<Integer> ports;
 
     @AfterEach
@@ -68,6 +69,33 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
         startWithSessions(BaselineRelease.exampleJar());
         await("version 2 of the mount on the old nodes", this::chargesASharedAclOnce);
         upgradeAndVerify();
+    }
+
+    @Test
+    void serverWithQuorumTlsIsUpgradedAndRolledBackWithItsConfigurationUnchanged() throws Exception {
+        String store = directory.resolve("quorum.p12").toString();
+        ProcessBuilder keytool = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", store);
+        String options = "-genkeypair -storepass secret -keyalg EC -dname CN=zookeeper -ext san=ip:127.0.0.1";
+        keytool.command().addAll(List.of(options.split(" ")));
+        assertThat(keytool.start().waitFor()).isZero();
+        linkSettings = List.of(
+                "sslQuorum=true",
+                "ssl.quorum.keyStore.location=" + store,
+                "ssl.quorum.keyStore.password=secret",
+                "ssl.quorum.trustStore.location=" + store,
+                "ssl.quorum.trustStore.password=secret");
+        startWithSessions(BaselineRelease.exampleJar());
+
+        restart(1, CURRENT, false);
+        roundOnEachNode();
+        restart(1, release, false);
+        for (int id : IDS) {
+            restart(id, CURRENT, false);
+            roundOnEachNode();
+        }
+
+        assertEqualState();
     }
 
     private void startWithSessions(Path releaseJar) throws Exception {
@@ -132,6 +160,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
                 List.of("dataDir=" + home(id), "maxSessionTimeout=" + SESSION_MILLIS, "4lw.commands.whitelist=mntr"));
         IDS.forEach(
                 each -> lines.add("server." + each + "=127.0.0.1:" + ports.get(2 + each) + ":3888;" + address(each)));
+        lines.addAll(linkSettings);
         Path zooCfg = Files.write(home(id).resolve("zoo.cfg"), lines);
         List<String> arguments = List.of(
                 "zookeeper", "serve", zooCfg.toString(), "--http", api(id).getAuthority(), "--until-stdin-closes");

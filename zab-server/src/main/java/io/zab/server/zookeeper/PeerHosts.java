@@ -106,11 +106,11 @@ final class PeerHosts {
             aliases.put(peer, hosts);
             if (!matches(names, hosts) && !names.equals(reported.put(peer, names))) {
                 LOG.warn(
-                        "ssl.quorum.hostnameVerification refuses node {}: its certificate names {}, but its hosts are {}."
+                        "ssl.quorum.hostnameVerification refuses node {}: its certificate names {}, but {}."
                                 + " List one of those names in its server.N, or issue another certificate{}",
                         peer,
                         Terminal.escape(names),
-                        hosts,
+                        hosts.isEmpty() ? "it has no server.N here" : "its hosts are " + hosts,
                         wildcards ? "" : ". With quorum.auth.*, a wildcard names no server");
             }
         });

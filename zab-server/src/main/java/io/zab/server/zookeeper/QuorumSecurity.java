@@ -103,15 +103,15 @@ final class QuorumSecurity {
         }
         TlsStores stores = TlsStores.forPeers(settings, warnings);
         Tls tls = Tls.context(stores::current);
-        // ZooKeeper 3.9.5 checks no host names between servers in its FIPS mode, which is on by default.
-        if (settings.flag(VERIFICATION, login || !fipsMode)) {
+        if (settings.flag(VERIFICATION, true)) {
             PeerHosts check = new PeerHosts(servers(), settings.flag("ssl.quorum.allowReverseDnsLookup", true), !login);
             if (login) {
                 requireOwnHost(stores, check);
             }
             hosts = check;
+            // Behind NAT or a proxy, a correct server connects from another address than its host's.
             boolean checksSource =
-                    !fipsMode && (settings.get(SOURCE_VERIFICATION) == null || settings.isOn(SOURCE_VERIFICATION));
+                    settings.get(SOURCE_VERIFICATION) == null ? !fipsMode : settings.isOn(SOURCE_VERIFICATION);
             transport.callerFilter((certificate, hello, source) ->
                     !checksSource || check.namesSource(certificate, hello.peer(), source)
                             ? null
@@ -127,16 +127,12 @@ final class QuorumSecurity {
                     + " Set it to true, with certificates that name the hosts of server.N");
         } else {
             tls = tls.withIdentity((certificate, hello) -> true);
-            if (settings.get(VERIFICATION) == null) {
-                warnings.add("any certificate that ssl.quorum.trustStore accepts can act as a server."
-                        + " Set ssl.quorum.hostnameVerification=true to require the host of its server.N");
-            }
         }
         transport.tls(tls).allowPlaintext(unified);
         usesStores = true;
     }
 
-    /** Refuses a start after which the other servers would refuse this one only because of {@code quorum.auth.*}. */
+    /** Refuses a certificate that cannot replace the login, which a ZooKeeper before 3.9.6 may have accepted. */
     private void requireOwnHost(TlsStores stores, PeerHosts check) {
         List<String> names = stores.ownNames();
         boolean stricter =

@@ -29,7 +29,6 @@ import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
@@ -146,9 +145,10 @@ class QuorumTlsTest {
         Logger log = (Logger) LoggerFactory.getLogger(PeerHosts.class);
         log.setLevel(Level.WARN);
         log.addAppender(appender);
-        start(2, "foreign.jks", TLS, VERIFY);
-        try (ZookeeperNode verifying = start(1, "local.jks", TLS, VERIFY)) {
-            assertThat(warnings.poll(WAIT.toSeconds(), TimeUnit.SECONDS)).contains("node 2", "other.invalid");
+        start(2, "foreign.jks", TLS);
+        try (ZookeeperNode verifying = start(1, "local.jks", TLS)) {
+            RawClient.await("a refusal or a ready server", () -> !warnings.isEmpty() || isReady(verifying));
+            assertThat(warnings.poll()).contains("node 2", "other.invalid");
             assertThatThrownBy(() -> verifying.server().awaitReady(Duration.ofSeconds(1)))
                     .isInstanceOf(TimeoutException.class);
         } finally {
@@ -158,6 +158,32 @@ class QuorumTlsTest {
         start(1, "local.jks", TLS, "ssl.quorum.hostnameVerification=false")
                 .server()
                 .awaitReady(WAIT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "foreign,127.0.0.1,true,refuses node 2",
+        "foreign,other.invalid,false,has no server.N",
+        "foreign,other.invalid,true,",
+        "wild,b.zk.invalid,true,",
+        "named,127.0.0.1,true,",
+        "local,localhost,true,"
+    })
+    void byDefaultACertificateMustNameTheListedHostButNotTheCallersAddress(
+            String keys, String host, boolean listed, String refusal) throws Exception {
+        ports = FreePorts.ports(1);
+        start(1, "local.jks", TLS, VOTER, listed ? observer(host) : "");
+
+        assertJoinsUnless(PeerHosts.class, refusal, () -> start(2, keys + ".jks", TLS, VOTER, observer(host)));
+    }
+
+    @Test
+    void callersAddressIsCheckedOnRequestAlsoInFipsMode() throws Exception {
+        ports = FreePorts.ports(1);
+        String entry = observer("other.invalid");
+        start(1, "local.jks", TLS, VOTER, entry, "ssl.quorum.clientHostnameVerification=true");
+
+        assertJoinsUnless("connects from 127.0.0.1", () -> start(2, "foreign.jks", TLS, VOTER, entry));
     }
 
     @Test
@@ -228,8 +254,13 @@ class QuorumTlsTest {
         return node;
     }
 
-    /** Expects the refusal in the log, or a ready observer if it is null. */
     private static void assertJoinsUnless(String refusal, Callable<ZookeeperNode> start) throws Exception {
+        assertJoinsUnless(NettyTransport.class, refusal, start);
+    }
+
+    /** Expects the refusal in that class's log, or a ready observer if it is null. */
+    private static void assertJoinsUnless(Class<?> logger, String refusal, Callable<ZookeeperNode> start)
+            throws Exception {
         AtomicBoolean refused = new AtomicBoolean();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
@@ -240,7 +271,7 @@ class QuorumTlsTest {
             }
         };
         appender.start();
-        Logger log = (Logger) LoggerFactory.getLogger(NettyTransport.class);
+        Logger log = (Logger) LoggerFactory.getLogger(logger);
         Level level = log.getLevel();
         log.setLevel(Level.INFO);
         log.addAppender(appender);
