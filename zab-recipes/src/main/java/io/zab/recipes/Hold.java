@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>A hold belongs to this handle, not to a thread. It ends when it is released. It is lost with the node's session,
  * at its maximum hold time, or by a forced release.
  * {@link #isValid()} turns false before the cluster grants the resource to another holder, unless {@linkplain
- * CoordinationOptions#releaseOnDisconnect(boolean) fast release} is enabled.
+ * CoordinationOptions#releaseOnDisconnect(boolean) fast release} is enabled, or the clock has stood still, as in a
+ * paused virtual machine.
  *
  * <p>A process can pause between checking {@code isValid()} and using the resource. So pass {@link #token()} to the
  * resource, and let the resource reject any token lower than the highest one it has seen.
@@ -21,7 +22,7 @@ public interface Hold extends AutoCloseable {
      */
     long token();
 
-    /** Returns whether the hold is still valid. It reads the clock, so it is correct after a pause. False is final. */
+    /** Returns whether the hold is still valid. It reads the clock, so it is correct after a pause of the process. False is final. */
     boolean isValid();
 
     /**

@@ -2,6 +2,8 @@ package io.zab.runtime.mount;
 
 import io.zab.Zxid;
 import io.zab.codec.ConstructorFailure;
+import java.time.zone.ZoneRulesException;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -17,15 +19,19 @@ public final class StateMachineFailure extends RuntimeException {
         super(what, cause);
     }
 
-    /** Returns the remedy if a record codec reports that a constructor threw, or else {@code otherwise}. */
+    /** Returns the remedy for a record's constructor that threw or for an unknown time zone, or else {@code otherwise}. */
     public static String adviseOnDecoding(Throwable failure, String otherwise) {
         // A state machine may wrap the codec's exception. The limit ends a cycle of causes.
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .limit(16)
-                        .anyMatch(ConstructorFailure.class::isInstance)
-                ? "Move the check from that constructor to the code that proposes, and start every node with that"
-                        + " release, which loses nothing. Do not move it to apply, because the stored value may have"
-                        + " been acknowledged. If this release has changed the record's components, undo that instead"
+        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(16)
+                .toList();
+        if (causes.stream().anyMatch(ConstructorFailure.class::isInstance)) {
+            return "Move the check from that constructor to the code that proposes, and start every node with that"
+                    + " release, which loses nothing. Do not move it to apply, because the stored value may have"
+                    + " been acknowledged. If this release has changed the record's components, undo that instead";
+        }
+        return causes.stream().anyMatch(ZoneRulesException.class::isInstance)
+                ? "Start it on a newer JDK that knows this time zone, which loses nothing"
                 : otherwise;
     }
 
