@@ -64,7 +64,7 @@ class ObserverWindowTest {
         lead(512);
         Zxid first = commit(500_000);
         Zxid second = commit(500_000);
-        for (int i = 0; i < 10; i++) {
+        for (long bytes = 0; bytes < 2 * limits.historyCacheBytes(); bytes += 500_000) {
             commit(500_000);
         }
         acknowledge(first);

@@ -24,6 +24,8 @@ class PeerCallsTest {
             entry("foreignNode", "A run has only one cluster."),
             entry("otherCluster", "A run has only one cluster. SecondClusterTest generates these inputs."),
             entry("connectionRefused", "It only undoes otherCluster."),
+            entry("setJoinOnlyReason", "It only delays the creation of a cluster. EarlierBackupsTest covers it."),
+            entry("isEmptyAndLooking", "It is a query that leaves the peer unchanged."),
             entry("claim", "Only a node of another cluster receives it."),
             entry("groupVacancies", "It lets proposals wait for a round, but each simulated input starts one."),
             entry("awaitsReadIndex", "It lets reads wait for a round, but each simulated input starts one."),
