@@ -41,15 +41,13 @@ final class Mode {
     /** Only the environment and the system properties may have {@code zab.*} names that are not zab's. */
     private static boolean isVariable(Environment environment) {
         return environment instanceof ConfigurableEnvironment all
-                && all.getPropertySources().stream()
-                        .filter(source -> source.getName().matches("system(Environment|Properties)"))
-                        .anyMatch(source -> source.containsProperty(Key.SERVERS.toString()));
+                && Variables.sources(all).anyMatch(source -> source.containsProperty(Key.SERVERS.toString()));
     }
 
     private static String list(Environment environment, Key key) {
         return String.join(
                 ",",
-                Binder.get(environment)
+                ServiceLinks.binderWithout(environment)
                         .bind(key.toString(), Bindable.listOf(String.class))
                         .orElseGet(List::of));
     }

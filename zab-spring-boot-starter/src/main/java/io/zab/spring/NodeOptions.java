@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -44,8 +45,9 @@ final class NodeOptions {
     }
 
     /** Also looks for the rest of a wrapped peer list, and for a byte order mark. Their names start with no letter. */
-    static Values values(ZabProperties properties, ConfigurableEnvironment environment) {
+    static Values values(ZabProperties properties, ConfigurableEnvironment environment, ListableBeanFactory beans) {
         Values values = values(properties, Binder.get(environment));
+        Variables.check(environment, beans, values);
         for (var source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> listed) {
                 Stream.of(listed.getPropertyNames())

@@ -22,15 +22,15 @@ import io.zab.spring.internal.test.TestHint;
 import io.zab.spring.internal.transaction.RollbackOnInterrupt;
 import io.zab.transport.Transport;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
@@ -43,6 +43,7 @@ import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -68,9 +69,13 @@ import org.springframework.transaction.TransactionExecutionListener;
     ZookeeperConfiguration.class
 })
 public final class ZabAutoConfiguration {
-    private static final Logger LOG = LoggerFactory.getLogger(ZabAutoConfiguration.class);
-
     ZabAutoConfiguration() {}
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE) // A post-processor's own properties may be bound first.
+    static ConfigurationPropertiesBindHandlerAdvisor zabServiceLinks(ConfigurableEnvironment environment) {
+        return parent -> new ServiceLinks(parent, environment);
+    }
 
     @Bean
     @Conditional(Mode.Node.class)
@@ -89,6 +94,7 @@ public final class ZabAutoConfiguration {
     ManagedNode zabManagedNode(
             ZabProperties properties,
             ConfigurableEnvironment environment,
+            ListableBeanFactory beans,
             NodeEventPublisher events,
             ObjectProvider<Mount<?, ?, ?>> mounts,
             ObjectProvider<OptionalMount> optionalMount,
@@ -100,11 +106,10 @@ public final class ZabAutoConfiguration {
             throw new PropertyException(Key.SERVERS + " was not set when Spring chose the beans of a node."
                     + " Set it before the context starts, and for AOT mode also during the build");
         }
-        warnAboutIgnored(environment);
         NodeSettings settings = TestHint.onFailure(
                 environment,
                 () -> NodeOptions.settings(
-                        NodeOptions.values(properties, environment),
+                        NodeOptions.values(properties, environment, beans),
                         transport.getIfAvailable(),
                         bundles.getIfAvailable()));
         OptionalMount zookeeper = optionalMount.getIfAvailable();
@@ -136,8 +141,7 @@ public final class ZabAutoConfiguration {
             ConfigurableEnvironment environment,
             ListableBeanFactory beans,
             ObjectProvider<SslBundles> bundles) {
-        warnAboutIgnored(environment);
-        Values values = NodeOptions.values(properties, environment);
+        Values values = NodeOptions.values(properties, environment, beans);
         for (Class<?> type : List.of(Mount.class, StateMachine.class, Transport.class)) {
             for (String name : beans.getBeanNamesForType(type)) {
                 values.report("The " + type.getSimpleName() + " bean \"" + name + "\" needs a node, but " + Key.SERVERS
@@ -148,13 +152,6 @@ public final class ZabAutoConfiguration {
                 environment,
                 () -> new ClientProperties(values, name -> BundleContext.ofClient(name, bundles.getIfAvailable()))
                         .start());
-    }
-
-    private static void warnAboutIgnored(ConfigurableEnvironment environment) {
-        List<String> ignored = IgnoredVariables.in(environment);
-        if (!ignored.isEmpty()) {
-            LOG.warn("Ignoring {}: zab has no such properties. Check the spelling", ignored);
-        }
     }
 
     /** Passes every failure that concerns a property to {@link PropertyFailureAnalyzer}. */

@@ -132,7 +132,7 @@ class DocumentedSettingsTest {
             ZabProperties properties = Binder.get(environment).bindOrCreate("zab", ZabProperties.class);
 
             requireComplete(properties);
-            assertThat(IgnoredVariables.in(environment)).isEmpty();
+            VariablesTest.requireApplied(environment);
             assertThat(properties.id()).isEqualTo(String.valueOf(ordinal));
             assertThat(properties.peers()).isEqualTo(peers);
             assertThat(properties.followPeers()).isTrue();
@@ -172,7 +172,7 @@ class DocumentedSettingsTest {
                 Binder.get(environment(at(voter, "spec.containers.0"), 1)).bindOrCreate("zab", ZabProperties.class);
 
         requireComplete(properties);
-        assertThat(IgnoredVariables.in(environment)).isEmpty();
+        VariablesTest.requireApplied(environment);
         assertThat(properties.observer()).isTrue();
         assertThat(properties.id()).isNull();
         assertThat(properties.peers()).isEqualTo(voters.peers());
@@ -192,7 +192,7 @@ class DocumentedSettingsTest {
         ZabProperties properties = Binder.get(environment).bindOrCreate("zab", ZabProperties.class);
 
         assertThat(Mode.isClient(environment)).isTrue();
-        assertThat(IgnoredVariables.in(environment)).isEmpty();
+        VariablesTest.requireApplied(environment);
         assertThat(properties.tokenFile()).isEqualTo("/zab/billing.token");
         assertThat(properties.tls().ca()).isEqualTo("/zab/api.pem");
     }

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.core.env.StandardEnvironment;
 
 @Tag("integration")
 class PropertiesTest {
@@ -267,35 +266,6 @@ class PropertiesTest {
                 .isEqualTo(CoordinationOptions.defaults()
                         .lease(Duration.ofSeconds(30))
                         .releaseOnDisconnect(true));
-    }
-
-    @Test
-    void misspeltVariablesAndSystemPropertiesAreReported() {
-        StandardEnvironment environment = new StandardEnvironment() {
-            @Override
-            public Map<String, Object> getSystemEnvironment() {
-                return Map.of(
-                        "ZAB_DATA_DIR",
-                        "",
-                        "ZAB_TLS_SHAREDKEY",
-                        "",
-                        "ZAB_PEERS_0_",
-                        "",
-                        "ZAB_LEASE",
-                        "",
-                        "ZABBIX",
-                        "",
-                        "ZAB_JAVA_OPTS",
-                        "");
-            }
-
-            @Override
-            public Map<String, Object> getSystemProperties() {
-                return Map.of("zab.recipes.lease", "", "zab.recipe.lease", "");
-            }
-        };
-
-        assertThat(IgnoredVariables.in(environment)).containsExactly("ZAB_LEASE", "zab.recipe.lease");
     }
 
     @Test

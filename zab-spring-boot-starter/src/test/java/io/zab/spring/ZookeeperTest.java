@@ -198,7 +198,7 @@ class ZookeeperTest {
     }
 
     @Test
-    void variablesAreBoundOrReportedAsIgnored() {
+    void variablesAreBoundOrRefused() {
         Map<String, Object> variables = Map.of(
                 "ZAB_ZOOKEEPER_ENABLED", "true",
                 "ZAB_ZOOKEEPER_TLS_BIND_PORT", "2999",
@@ -211,8 +211,9 @@ class ZookeeperTest {
         assertThat(properties.zookeeper().tls().bindPort()).isEqualTo(2999);
         assertThat(properties.zookeeper().saslUsers()).isEqualTo(Map.of("bob", SECRET));
         assertThat(properties.toString()).doesNotContain(SECRET);
-        assertThat(IgnoredVariables.in(environment(variables)))
-                .containsExactly("ZAB_ZOOKEEPER_PORT", "ZAB_ZOOKEEPER_SASL_USERS_EVE");
+        assertThatThrownBy(() -> VariablesTest.requireApplied(environment(variables)))
+                .hasMessageStartingWith("ZAB_ZOOKEEPER_SASL_USERS_EVE is not a setting")
+                .hasMessageNotContainingAny("\n", SECRET);
     }
 
     @Test

@@ -69,8 +69,8 @@ class ShardsSampleTest {
                 "-cp",
                 jar + File.pathSeparator + project.target("shards").resolve("test-classes"),
                 "example.shards.Measurement",
-                System.getProperty("zab.shards.count", "4"),
-                System.getProperty("zab.shards.idle-seconds", "1"));
+                System.getProperty("test.shards.count", "4"),
+                System.getProperty("test.shards.idle-seconds", "1"));
 
         System.out.println(output);
         assertThat(output.lines().filter(line -> line.contains(": 1 listening port")))

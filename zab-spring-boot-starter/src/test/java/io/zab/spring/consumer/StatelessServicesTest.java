@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1800)
 @EnabledOnOs(OS.LINUX)
 class StatelessServicesTest {
-    private static final int REPLACEMENTS = "ci".equals(System.getProperty("zab.long.size")) ? 2 : 20;
+    private static final int REPLACEMENTS = "ci".equals(System.getProperty("test.long.size")) ? 2 : 20;
     private static final List<String> SERVICES = List.of("billing", "shipping");
     private static final int SIGTERM_STATUS = 143;
 
