@@ -33,6 +33,9 @@ final class Exchange {
     private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
     private static final List<String> UNSUPPORTED_IN_WRITES = List.of("Content-Range", "If-Unmodified-Since");
 
+    /** The address from which Istio's sidecar passes on the requests of other machines. */
+    private static final String SIDECAR = "127.0.0.6";
+
     /** What a body of unknown length holds at a time: a line of {@code /entries}, or a queue message as JSON. */
     private static final long STREAM_BYTES = 2 << 20;
 
@@ -82,7 +85,8 @@ final class Exchange {
                 new Request.Client(
                         org.eclipse.jetty.server.Request.getRemoteAddr(request),
                         endPoint.getRemoteSocketAddress() instanceof InetSocketAddress client
-                                && client.getAddress().isLoopbackAddress(),
+                                && client.getAddress().isLoopbackAddress()
+                                && !client.getAddress().getHostAddress().equals(SIDECAR),
                         // Jetty's isSecure() would also believe a request line with an https URL.
                         endPoint instanceof SslConnection.SslEndPoint,
                         null,

@@ -19,7 +19,8 @@ public final class LocalGate implements Gate {
     private static final Pattern LOCAL_HOST =
             Pattern.compile("(?i)(localhost|127(\\.[0-9]{1,3}){3}|0\\.0\\.0\\.0|\\[(::|(0:){7})[01]?])(:[0-9]{1,5})?");
 
-    private static final List<String> PROXY_HEADERS = List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
+    private static final List<String> PROXY_HEADERS =
+            List.of("Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Via");
 
     private final Predicate<String> monitoring;
     private final String refusal;

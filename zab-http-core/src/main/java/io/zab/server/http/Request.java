@@ -145,7 +145,7 @@ public final class Request {
         return client.secure;
     }
 
-    /** Returns whether the client connected from a loopback address. */
+    /** Returns whether the client connected from a loopback address, other than that of Istio's sidecar. */
     public boolean isFromLoopback() {
         return client.loopback;
     }

@@ -80,7 +80,9 @@ class AdminGuardTest {
         "Sec-Fetch-Site, cross-site",
         "Sec-Fetch-Site, same-site",
         "Forwarded, for=192.0.2.1",
-        "X-Forwarded-For, 192.0.2.1"
+        "X-Forwarded-For, 192.0.2.1",
+        "X-Forwarded-Host, site.example",
+        "X-Forwarded-Proto, http"
     })
     void rejectsForeignHeader(String name, String value) {
         Map<String, String> headers = new HashMap<>(Map.of("Host", "127.0.0.1:8081"));

@@ -26,6 +26,13 @@ public final class RawClient implements AutoCloseable {
     public record Reply(int status, Map<String, String> headers, String body) {}
 
     public RawClient(int port) throws IOException {
+        this(null, port);
+    }
+
+    public RawClient(String source, int port) throws IOException {
+        if (source != null) {
+            socket.bind(new InetSocketAddress(source, 0));
+        }
         // A small window makes the server's writes stall soon when this client does not read.
         socket.setReceiveBufferSize(32 * 1024);
         socket.setTcpNoDelay(true);

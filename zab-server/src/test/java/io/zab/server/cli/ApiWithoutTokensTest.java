@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks who reaches the data of a server without tokens. {@code LocalGateTest} has the clients on other machines. */
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApiWithoutTokensTest {
     private static final String PROXIED = "X-Forwarded-For: 192.0.2.1";
     private static final String NAMED = "Host: site.example";
+    private static final String SIDECAR = "127.0.0.6";
     private static final List<String> DATA =
             List.of("/kv/a", "/entries", "/config/keys", "/holds/a", "/console/queues", "/live/state");
 
@@ -88,6 +91,12 @@ class ApiWithoutTokensTest {
         }
     }
 
+    private static int statusFrom(String source, int port, String request) throws IOException {
+        try (RawClient client = new RawClient(source, port)) {
+            return client.head(request).readHead().status();
+        }
+    }
+
     private int status(String request, String... headers) throws IOException {
         return status(ports.get(0), request, headers);
     }
@@ -100,7 +109,12 @@ class ApiWithoutTokensTest {
     void onlyProgramsOfThisMachineReachTheData() throws Exception {
         startNode();
 
-        for (String foreign : List.of(PROXIED, NAMED, "Sec-Fetch-Site: cross-site", "Origin: http://site.example")) {
+        for (String foreign : List.of(
+                PROXIED,
+                "X-Forwarded-Proto: http",
+                NAMED,
+                "Sec-Fetch-Site: cross-site",
+                "Origin: http://site.example")) {
             assertThat(status("DELETE /kv/a", foreign)).as(foreign).isEqualTo(403);
             for (String path : DATA) {
                 assertThat(status("GET " + path, foreign)).as(path + foreign).isEqualTo(403);
@@ -109,6 +123,40 @@ class ApiWithoutTokensTest {
         for (String path : DATA) {
             assertThat(status("GET " + path)).as(path).isEqualTo(200);
         }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs all of 127.0.0.0/8")
+    void sidecarIsNotALocalProgramEvenIfItAddsNoHeader() throws Exception {
+        startNode();
+        int port = ports.get(0);
+
+        for (String request : List.of("GET /kv/a", "PUT /kv/b", "POST /backup")) {
+            assertThat(statusFrom(SIDECAR, port, request)).as(request).isEqualTo(403);
+            assertThat(statusFrom("127.0.0.7", port, request)).as(request).isEqualTo(200);
+        }
+        for (String request : List.of("GET /health/ready", "GET /metrics", "GET /status")) {
+            assertThat(statusFrom(SIDECAR, port, request)).as(request).isEqualTo(200);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs all of 127.0.0.0/8")
+    void sidecarReachesTheDataWithAllowAnonymous() throws Exception {
+        startNode("--allow-anonymous");
+
+        assertThat(statusFrom(SIDECAR, ports.get(0), "GET /kv/a")).isEqualTo(200);
+        assertThat(statusFrom(SIDECAR, ports.get(0), "POST /backup")).isEqualTo(403);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs all of 127.0.0.0/8")
+    void zookeeperShowsNoPathsToASidecar() throws Exception {
+        startZookeeper();
+
+        assertThat(statusFrom(SIDECAR, ports.get(1), "GET /commands/dump")).isEqualTo(403);
+        assertThat(statusFrom(SIDECAR, ports.get(1), "GET /commands/ruok")).isEqualTo(200);
+        assertThat(statusFrom(SIDECAR, ports.get(0), "GET /live/state")).isEqualTo(403);
     }
 
     @Test
