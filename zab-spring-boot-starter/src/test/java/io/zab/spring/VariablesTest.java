@@ -173,6 +173,20 @@ class VariablesTest {
                 });
     }
 
+    @Test
+    void servicesDoNotHideTheListOfAPropertiesFile() {
+        String peer = Contexts.peers(1);
+        Map<String, Object> file = Map.of("zab.peers[0]", peer);
+        var node = Contexts.unconfigured()
+                .withPropertyValues("zab.id=1", "zab.data-dir=" + directory, "zab.tls.enabled=false")
+                .withInitializer(context ->
+                        context.getEnvironment().getPropertySources().addLast(new MapPropertySource("file", file)));
+
+        with(node, linksOfServices())
+                .run(context ->
+                        assertThat(context.getBean(ZabProperties.class).peers()).containsExactly(peer));
+    }
+
     @ParameterizedTest
     @CsvSource({"ZAB_SERVERS_2=a:1", "ZAB_QUEUES_ORDERS_MAX_KEYS=many", "ZAB_SNAPSHOT_EVERY_LOG_SIZE=big"})
     void servicesHideNoInvalidValue(String pair) {
