@@ -23,7 +23,7 @@ function describeVoters({voters, pendingVoters}) {
 
 function describeObservers({self}, members) {
   if (members.level === 1) {
-    return 'Observers and voter changes need --dynamic on every voter.';
+    return 'Observers and voter changes need zab.dynamic-membership=true (--dynamic) on every voter.';
   }
   if (self !== null && partOf(self, members) === 'observer') {
     return 'This node is an observer. Only a voter\'s page lists all observers.';
