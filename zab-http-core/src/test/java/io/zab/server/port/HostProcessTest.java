@@ -28,6 +28,7 @@ class HostProcessTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Xlog:class+load:file=classes",
+                        "-Dlogback.configurationFile=logback-port.xml",
                         "-cp",
                         System.getProperty("java.class.path"),
                         HostProcessTest.class.getName(),
