@@ -12,7 +12,6 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link TypedStateMachine} that shares a node's log and snapshot with other state machines.
@@ -62,19 +61,12 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
             throw new IllegalArgumentException(
                     "Mount \"" + name + "\" has version " + version + ". Versions start at 1");
         }
-        if (version > 1 && Codecs.isUnversioned(codec)) {
+        // zab's own mounts pass each command's version to their host.
+        if (version > 1 && id <= APPLICATION_ID_MAX && Codecs.isUnversioned(codec)) {
             throw new IllegalArgumentException("Mount \"" + name + "\" has version " + version
                     + ", but its codec does not say which commands need that version, so older nodes would misread them."
                     + " Pass the third function, since, to Codec.of, as in order -> order.hasCoupon() ? " + version
-                    + " : 1. If no command has changed, pass command -> 1");
-        }
-        if (machine instanceof VersionedSchema schema && schema.latestSchemaVersion() > version) {
-            LoggerFactory.getLogger(Mount.class)
-                    .warn(
-                            "Mount \"{}\" has version {}, so its schema will not reach version {}. Raise the version in Mount.of",
-                            name,
-                            version,
-                            schema.latestSchemaVersion());
+                    + " : 1, or override Codec.since in your own codec. If no command has changed, return 1");
         }
         this.id = id;
         this.name = name;
@@ -94,7 +86,8 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
      *     codec in {@link Codec#checked}
      * @param machine a new, empty state machine
      * @throws IllegalArgumentException if the id, name or version is invalid, or if the version is above 1 and the codec
-     *     lacks the third function of {@link Codec#of(Codec.ToBytes, Codec.FromBytes, java.util.function.ToIntFunction)}
+     *     lacks the third function of {@link Codec#of(Codec.ToBytes, Codec.FromBytes, java.util.function.ToIntFunction)},
+     *     or is your own and does not override {@link Codec#since}
      */
     public static <C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> Mount<C, R, S> of(
             int id, String name, int version, Codec<C> codec, S machine) {

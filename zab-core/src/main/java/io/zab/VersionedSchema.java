@@ -4,7 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets a {@link TypedOnDiskStateMachine} change its schema at the same log position on all nodes. */
 public interface VersionedSchema extends OnDiskState {
-    /** Returns the last mount version that changes the schema. A simulation, which has no mount, migrates to it before the first command. */
+    /**
+     * Returns the last mount version that changes the schema. A node refuses a mount with a lower version. A simulation, which has no
+     * mount, migrates to it before the first command.
+     */
     int latestSchemaVersion();
 
     /**

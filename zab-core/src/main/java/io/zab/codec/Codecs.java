@@ -52,11 +52,18 @@ public final class Codecs {
         return checked(new LibraryCodec<T>(toBytes, fromBytes, since));
     }
 
-    /** Returns whether a codec comes from only two functions, and so cannot tell which version a command needs. */
+    /** Returns whether a codec cannot tell which version a command needs: it has only two functions, or the default {@code since}. */
     public static boolean isUnversioned(Codec<?> codec) {
-        return codec instanceof CheckedCodec<?> checked
-                && checked.inner() instanceof LibraryCodec<?> library
-                && library.versionOf().equals(UNVERSIONED);
+        if (codec instanceof CheckedCodec<?> checked) {
+            return isUnversioned(checked.inner());
+        } else if (codec instanceof LibraryCodec<?> library) {
+            return library.versionOf().equals(UNVERSIONED);
+        }
+        try {
+            return codec.getClass().getMethod("since", Object.class).getDeclaringClass() == Codec.class;
+        } catch (NoSuchMethodException | LinkageError e) {
+            return false; // An obfuscator has renamed it, or an optional class is missing.
+        }
     }
 
     /** Returns a codec with the same bytes, which refuses a value with components that it does not know. */

@@ -48,6 +48,12 @@ final class ValueCodecs {
             return reader.read(in);
         }
 
+        /** Declared, so that a mount accepts this codec at any version. */
+        @Override
+        public int since(T value) {
+            return 1;
+        }
+
         @Override
         public byte[] encode(T value) throws IOException {
             return ByteOutput.encode(this, value);

@@ -105,6 +105,12 @@ public final class TextCodecs {
 
     private record Text<T>(Function<String, T> parser, Function<T, String> formatter, boolean readsMark)
             implements Codec<T> {
+        /** Declared, so that a mount accepts this codec at any version. */
+        @Override
+        public int since(T value) {
+            return 1;
+        }
+
         @Override
         public byte[] encode(T value) throws IOException {
             return encode(value, Integer.MAX_VALUE);

@@ -38,6 +38,12 @@ abstract class JsonCodec<T> implements Codec<T> {
 
     abstract @Nullable T fromJson(byte[] json) throws IOException;
 
+    /** Declared, so that a mount accepts this codec at any version. */
+    @Override
+    public int since(T value) {
+        return 1;
+    }
+
     @Override
     public final void write(T value, DataOutput out) throws IOException {
         Codec.bytes().write(toJson(value, Integer.MAX_VALUE), out);
