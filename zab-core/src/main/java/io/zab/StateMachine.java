@@ -36,7 +36,7 @@ public interface StateMachine extends ComparableState {
      * {@link TypedStateMachine#restore}.
      *
      * <p>The stream's {@code available()} is the exact number of bytes left, up to {@code Integer.MAX_VALUE}. It does
-     * not support {@code mark}. If this method leaves bytes unread, the node logs a warning and continues.
+     * not support {@code mark}. Bytes left unread stop the node, as they do for a typed state machine.
      *
      * @param in the snapshot's bytes, followed by end of stream; use it only until this method returns. It need not be
      *     closed

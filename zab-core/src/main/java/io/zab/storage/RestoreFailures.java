@@ -1,14 +1,21 @@
 package io.zab.storage;
 
 import java.io.EOFException;
+import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
 
-/** Explains why a state machine's {@code restore} threw, for the node and the testkit. */
+/** Explains why a state machine's {@code restore} failed, for the node and the testkit. */
 public final class RestoreFailures {
     private static final int CAUSES_MAX = 16;
 
     private RestoreFailures() {}
+
+    /** Returns the failure of a {@code restore} that returned before the end of its snapshot. */
+    public static IOException unread(String machine, long bytes) {
+        return new IOException(machine + " left " + bytes + " bytes of its snapshot unread. Read everything that"
+                + " writeTo wrote, or skip the bytes that you ignore on purpose");
+    }
 
     /** Returns the exception, followed by its likely cause if it is the end of the snapshot. */
     public static String explain(Throwable thrown) {

@@ -10,7 +10,6 @@ import io.zab.Zxid;
 import io.zab.storage.RestoreFailures;
 import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.internal.Replica;
-import io.zab.testkit.internal.RestoreInput;
 import io.zab.testkit.internal.SnapshotChecker;
 import io.zab.testkit.internal.model.Mix;
 import io.zab.testkit.internal.model.Violation;
@@ -243,9 +242,9 @@ final class GuardedMachine<M extends StateMachine> implements Application {
 
         @Override
         protected void restore(Instance<M> to, byte[] snapshot) {
-            RestoreInput in = new RestoreInput(snapshot);
+            long unread;
             try {
-                to.replica().loader().restore(new DataInputStream(in));
+                unread = to.replica().load(snapshot);
             } catch (IOException | RuntimeException | Error e) {
                 // A typed state machine's restore has explained its failure already.
                 String what = e instanceof AssertionError && to.machine() instanceof TypedAdapter
@@ -256,7 +255,10 @@ final class GuardedMachine<M extends StateMachine> implements Application {
                 violation.initCause(e);
                 throw violation;
             }
-            workload.unreadBytes().report(to.machine(), in.available(), snapshot.length);
+            if (unread > 0) {
+                throw new Violation(
+                        "StateMachine", "throws", where() + " " + to.replica().describeUnread(unread));
+            }
         }
 
         @Override

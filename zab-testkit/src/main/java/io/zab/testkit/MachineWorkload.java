@@ -39,7 +39,6 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
     private final @Nullable Function<M, byte[]> digest;
     private final List<Consumer<? super M>> each;
     private final List<Consumer<? super List<M>>> atEnd;
-    private final UnreadBytesWarning unreadBytes;
     private final ReorderWarning reorders;
 
     /** Called once for each distinct applied transaction. */
@@ -61,10 +60,8 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
             @Nullable Function<M, byte[]> digest,
             List<Consumer<? super M>> each,
             List<Consumer<? super List<M>>> atEnd,
-            UnreadBytesWarning unreadBytes,
             ReorderWarning reorders,
             Runnable transactions) {
-        this.unreadBytes = unreadBytes;
         this.reorders = reorders;
         this.crashes = new CrashChecker(databases, () -> unopened().replica(), reorders);
         this.transactions = transactions;
@@ -74,10 +71,6 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
         this.digest = digest;
         this.each = List.copyOf(each);
         this.atEnd = List.copyOf(atEnd);
-    }
-
-    UnreadBytesWarning unreadBytes() {
-        return unreadBytes;
     }
 
     @Override

@@ -28,7 +28,6 @@ public final class SimulationBuilder<M extends StateMachine> {
     private @Nullable Function<M, byte[]> digest;
     private final List<Consumer<? super M>> each = new ArrayList<>();
     private final List<Consumer<? super List<M>>> atEnd = new ArrayList<>();
-    private final UnreadBytesWarning unreadBytes = new UnreadBytesWarning();
     private final ReorderWarning reorders = new ReorderWarning();
     private int peers;
     private int steps = Plan.STEPS;
@@ -257,8 +256,7 @@ public final class SimulationBuilder<M extends StateMachine> {
         if (fresh == null || next == null) {
             throw new IllegalStateException("call build() first");
         }
-        return new MachineWorkload<M>(
-                fresh, next, payloadBytesMax, digest, each, atEnd, unreadBytes, reorders, transactions);
+        return new MachineWorkload<M>(fresh, next, payloadBytesMax, digest, each, atEnd, reorders, transactions);
     }
 
     int threads() {

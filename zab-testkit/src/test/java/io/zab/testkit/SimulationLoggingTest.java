@@ -84,35 +84,6 @@ class SimulationLoggingTest {
                         && event.getFormattedMessage().contains(directory.toString()));
     }
 
-    @Test
-    void unreadSnapshotBytesAreLoggedOnceAndDoNotFailTheRun() {
-        class IgnoresSnapshot extends Stateless {
-            @Override
-            public Snapshot snapshot() {
-                return out -> out.writeLong(7);
-            }
-
-            @Override
-            public void restore(DataInputStream in) {
-                assertThat(in.markSupported()).as("mark, which a node lacks").isFalse();
-            }
-        }
-        Simulation.builder()
-                .peers(3)
-                .steps(500)
-                .stateMachine(IgnoresSnapshot::new)
-                .requests(random -> new byte[1])
-                .build()
-                .run(3);
-
-        assertThat(events.list)
-                .filteredOn(event -> event.getLevel().equals(Level.WARN))
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .singleElement()
-                .asString()
-                .contains("IgnoresSnapshot left 8 bytes of a snapshot of 8 bytes unread");
-    }
-
     private static void startAndClose(Path directory) {
         ZabNode.builder()
                 .id(1)

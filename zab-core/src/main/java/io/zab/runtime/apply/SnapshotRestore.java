@@ -22,34 +22,26 @@ public final class SnapshotRestore {
 
     /** Has the contract of {@link io.zab.runtime.mount.MountTable#restore}. */
     public interface Target {
-        long restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException;
+        void restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException;
     }
 
     private final Zxid zxid;
     private final Consumer<String> progress;
-    private final Consumer<String> warnings;
     private @Nullable IOException readError;
 
     /** @param progress receives how much has been read, at the start and after each MiB */
-    public SnapshotRestore(Zxid zxid, Consumer<String> progress, Consumer<String> warnings) {
+    public SnapshotRestore(Zxid zxid, Consumer<String> progress) {
         this.zxid = zxid;
         this.progress = progress;
-        this.warnings = warnings;
     }
 
     /** Restores the state machines. It closes {@code state}. A {@code fileBytes} of 0 reports no progress. */
     public void run(Target machines, int format, long fileBytes, InputStream state, Access<InputStream> again)
             throws IOException {
-        long unread;
         try (DataInputStream in = new DataInputStream(new Input(state, fileBytes))) {
-            unread = machines.restore(format, in, () -> new DataInputStream(new Input(track(again), 0)));
+            machines.restore(format, in, () -> new DataInputStream(new Input(track(again), 0)));
         }
         rethrowReadError(); // The state machine may have swallowed it.
-        if (unread > 0) {
-            warnings.accept("the state machine left " + unread + " bytes of the snapshot at " + zxid
-                    + " unread, so its state may be incomplete. Check that restore reads everything"
-                    + " that writeTo wrote. If it ignores these bytes on purpose, skip them to silence this warning");
-        }
     }
 
     /** Runs an operation, and records its failure. */

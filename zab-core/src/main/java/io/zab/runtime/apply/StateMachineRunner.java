@@ -233,7 +233,7 @@ public final class StateMachineRunner {
                     "the snapshot at " + zxid + " cannot be restored: the data directory is closed",
                     new IllegalStateException("closed"));
         }
-        SnapshotRestore restore = new SnapshotRestore(zxid, progress, warning -> log.warn(warning, null));
+        SnapshotRestore restore = new SnapshotRestore(zxid, progress);
         long began = System.nanoTime();
         try {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
@@ -258,11 +258,11 @@ public final class StateMachineRunner {
         }
     }
 
-    private long replaceState(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
+    private void replaceState(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (format != Checkpoint.SNAPSHOT_FORMAT) {
             database().beginRestore();
         }
-        return machines.restore(format, in, again);
+        machines.restore(format, in, again);
     }
 
     private static <T> T opening(Zxid zxid, SnapshotRestore.Access<T> access) {

@@ -37,7 +37,7 @@ public final class MountLoader {
         this.onDisk = OnDiskMachine.among(null, List.of(mount));
         UnnamedMachine none = new UnnamedMachine(null, false, new SkippedState(() -> true, reason -> {}));
         this.machines = new MountTable(List.of(mount), none, active -> activeVersion = active.version());
-        this.replay = new OfflineReplay(source, machines, (action, thrown, lastResort) -> explain(thrown));
+        this.replay = new OfflineReplay(machines, (action, thrown, lastResort) -> explain(thrown));
     }
 
     public static Zxid load(Path source, MountSpec mount, Consumer<IntUnaryOperator> beforeReplay) {

@@ -47,13 +47,11 @@ final class OfflineReplay implements AutoCloseable {
         RuntimeException of(String action, Exception thrown, String lastResort);
     }
 
-    private final Path source;
     private final MountTable machines;
     private final Failures failures;
     private @Nullable OfflineDatabase database;
 
-    OfflineReplay(Path source, MountTable machines, Failures failures) {
-        this.source = source;
+    OfflineReplay(MountTable machines, Failures failures) {
         this.machines = machines;
         this.failures = failures;
     }
@@ -148,7 +146,7 @@ final class OfflineReplay implements AutoCloseable {
     }
 
     void restore(Zxid zxid, int format, SnapshotRestore.Access<InputStream> state) throws IOException {
-        SnapshotRestore restore = new SnapshotRestore(zxid, text -> {}, text -> LOG.warn("{}: {}", source, text));
+        SnapshotRestore restore = new SnapshotRestore(zxid, text -> {});
         try {
             restore.run(machines::restore, format, 0, restore.track(state), state);
         } catch (IOException | RuntimeException e) {

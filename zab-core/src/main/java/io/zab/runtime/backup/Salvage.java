@@ -228,7 +228,7 @@ public final class Salvage {
         }
         // The lost records may have issued fencing tokens in later epochs, which a restore must exceed.
         long highestEpoch = plan.needsConfirmation() ? plan.highestEpoch() : 0;
-        try (OfflineReplay replay = new OfflineReplay(directory, machines, this::failed)) {
+        try (OfflineReplay replay = new OfflineReplay(machines, this::failed)) {
             ReplayStart start = onDisk == null
                     ? ReplayStart.withoutDatabase(history)
                     : ReplayStart.open(

@@ -33,7 +33,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -168,10 +167,9 @@ public final class StateRepair {
         }
         endViews(cancel);
         String folder = keepsFolder ? " and " + database.keepFolder() : "";
-        Consumer<String> warnings = text -> scope.log().warn(text, null);
         database.beginRepair();
         try {
-            SnapshotRestore copy = new SnapshotRestore(position, scope.board()::publishProgress, warnings);
+            SnapshotRestore copy = new SnapshotRestore(position, scope.board()::publishProgress);
             restore(
                     copy,
                     context.machines()::restore,
@@ -181,7 +179,7 @@ public final class StateRepair {
                     format);
         } catch (IOException | RuntimeException unreadable) {
             database.abandonRepair();
-            restoreKept(context.disk(), context.machines(), kept, position, ownFormat, warnings);
+            restoreKept(context.disk(), context.machines(), kept, position, ownFormat);
             throw new IOException("it cannot restore the copy: " + unreadable.getMessage(), unreadable);
         }
         database.endRestore(header.place());
@@ -219,9 +217,8 @@ public final class StateRepair {
     }
 
     /** Returns to the node's own state. A failure stops the node, because its state is then unknown. */
-    static void restoreKept(
-            Disk disk, MountTable machines, String path, Zxid position, int format, Consumer<String> warnings) {
-        SnapshotRestore own = new SnapshotRestore(position, text -> {}, warnings);
+    static void restoreKept(Disk disk, MountTable machines, String path, Zxid position, int format) {
+        SnapshotRestore own = new SnapshotRestore(position, text -> {});
         try {
             restore(
                     own,

@@ -51,13 +51,12 @@ public final class DeferredReplay {
     }
 
     /** Like {@link MountTable#restore}, for state machines that are still empty. */
-    static long restore(MountTable machines, DataInputStream in, SnapshotSection.Source again) throws IOException {
-        long unread = 0;
+    static void restore(MountTable machines, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (in.readInt() > 0) {
             int format = MountVersion.read(in).version();
             SnapshotSection.Lengths lengths = new SnapshotSection.Lengths(again);
             SnapshotSection.Reader base = new SnapshotSection.Reader(in, lengths, 0);
-            unread = machines.restore(format, new DataInputStream(base), () -> lengths.open(0));
+            machines.restore(format, new DataInputStream(base), () -> lengths.open(0));
             base.skipRest();
         }
         for (int mount = in.readInt(); mount != END; mount = in.readInt()) {
@@ -84,6 +83,5 @@ public final class DeferredReplay {
                         e);
             }
         }
-        return unread;
     }
 }

@@ -381,17 +381,14 @@ public final class MountTable {
         };
     }
 
-    /**
-     * Restores all state machines. The caller must first end their {@link #views}.
-     *
-     * @return the number of bytes that the application's {@link StateMachine} left unread; a mount must leave none
-     */
-    public long restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
+    /** Restores all state machines, each of which must read all its bytes. The caller must first end their {@link #views}. */
+    public void restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (format != Checkpoint.SNAPSHOT_FORMAT) {
-            return restore(format, in, again, MountedDatabase.NO_MOUNT);
+            restore(format, in, again, MountedDatabase.NO_MOUNT);
+            return;
         }
         Checkpoint head = Checkpoint.read(in);
-        return restore(
+        restore(
                 head.innerFormat(),
                 in,
                 () -> {
@@ -403,26 +400,26 @@ public final class MountTable {
     }
 
     /** Like {@link #restore(int, DataInputStream, SnapshotSection.Source)}, but keeps the open database. */
-    public long restoreBesideDatabase(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
-        return format == 1 && databaseMount == 0 ? 0 : restore(format, in, again, databaseMount);
+    public void restoreBesideDatabase(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
+        if (format != 1 || databaseMount != 0) {
+            restore(format, in, again, databaseMount);
+        }
     }
 
-    private long restore(int format, DataInputStream in, SnapshotSection.Source again, int kept) throws IOException {
+    private void restore(int format, DataInputStream in, SnapshotSection.Source again, int kept) throws IOException {
         if (format == 1) {
             application.restoreKinds(InputStream.nullInputStream());
             countSnapshot(0, in.available() > 0);
-            return application.restore("", in, again);
-        }
-        if (format == DeferredReplay.SNAPSHOT_FORMAT) {
+            application.restore("", in, again, retry(0, again));
+        } else if (format == DeferredReplay.SNAPSHOT_FORMAT) {
             // It starts a cluster's history, so no node has earlier state. Transactions would not replace such state.
             if (application.isUsed() || !active.isEmpty()) {
                 throw new IOException("a salvaged backup needs empty state machines, which a restart provides");
             }
-            return DeferredReplay.restore(this, in, again);
-        }
-        if (format == SkippedState.SNAPSHOT_FORMAT) {
+            DeferredReplay.restore(this, in, again);
+        } else if (format == SkippedState.SNAPSHOT_FORMAT) {
             skipped.restore(in);
-            return restore(
+            restore(
                     2,
                     in,
                     () -> {
@@ -431,13 +428,19 @@ public final class MountTable {
                         return sections;
                     },
                     kept);
+        } else {
+            restoreSections(in, again, kept);
         }
+    }
+
+    private void restoreSections(DataInputStream in, SnapshotSection.Source again, int kept) throws IOException {
         SnapshotSection.Lengths lengths = new SnapshotSection.Lengths(again);
-        long unread = 0;
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
             MountVersion version = MountVersion.read(in);
             SnapshotSection.Reader section = new SnapshotSection.Reader(in, lengths, i);
+            int index = i;
+            SnapshotSection.Source reopened = () -> lengths.open(index);
             countSnapshot(version.id(), section.hasMore() || version.id() == kept);
             if (version.id() == kept) {
                 if (kept == 0) {
@@ -447,15 +450,21 @@ public final class MountTable {
                 }
                 section.skipRest();
             } else if (version.id() == 0) {
-                int index = i;
-                unread = application.restore(version.name(), section, () -> lengths.open(index));
+                application.restore(version.name(), section, reopened, retry(0, reopened));
             } else {
-                int index = i;
-                restoreMount(version, section, () -> lengths.open(index));
+                restoreMount(version, section, reopened);
             }
         }
         application.restoreKinds(in);
-        return unread;
+    }
+
+    private WholeRestore.Again retry(int id, SnapshotSection.Source again) {
+        return () -> {
+            if (id == databaseMount) {
+                database.beginRestore(); // Each restore gets an empty database.
+            }
+            return again.open();
+        };
     }
 
     private void restoreMount(MountVersion version, SnapshotSection.Reader section, SnapshotSection.Source again)
@@ -467,17 +476,12 @@ public final class MountTable {
         }
         long unread;
         try {
-            unread = WholeRestore.run(mount.machine()::restore, section, () -> {
-                if (version.id() == databaseMount) {
-                    database().beginRestore(); // Each restore gets an empty database.
-                }
-                return again.open();
-            });
+            unread = WholeRestore.run(mount.machine()::restore, section, retry(version.id(), again));
         } catch (IOException | RuntimeException e) {
             throw new IOException(version.label() + " threw " + RestoreFailures.explain(e), e);
         }
         if (unread > 0) {
-            throw new IOException(version.label() + " left " + unread + " bytes of its snapshot unread");
+            throw RestoreFailures.unread(version.label(), unread);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MachineView;
 import io.zab.protocol.control.MountVersion;
 import io.zab.storage.RestoreFailures;
+import io.zab.storage.WholeRestore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -212,26 +213,27 @@ public final class UnnamedMachine implements MachineView {
     }
 
     /**
-     * Restores or skips a section, and returns the number of bytes that the state machine left unread.
+     * Restores or skips a section.
      *
      * @param writer the section's name, which is empty in format 1 and up to 0.3.0
      * @param again opens the section once more
+     * @param retry does so too, and prepares the state machine for another restore
      */
-    long restore(String writer, InputStream state, SnapshotSection.Source again) throws IOException {
+    void restore(String writer, InputStream state, SnapshotSection.Source again, WholeRestore.Again retry)
+            throws IOException {
         switch (actionFor(writer, again)) {
             case LOAD -> {
-                try {
-                    return load(state);
-                } catch (IOException | UncheckedIOException | BufferUnderflowException e) {
-                    throw new IOException(machine.getClass().getName() + " threw " + RestoreFailures.explain(e), e);
+                long unread = load(state, retry);
+                // The snapshot of a node that had no state machine holds nothing to lose.
+                if (unread > 0 && !(writer.isEmpty() && isUnusedStore(again))) {
+                    throw RestoreFailures.unread(machine.getClass().getName(), unread);
                 }
             }
-            case TRY_LOAD -> tryLoad(state);
+            case TRY_LOAD -> tryLoad(state, retry);
             case SKIP -> skip();
             case IGNORE -> {}
         }
         state.transferTo(OutputStream.nullOutputStream());
-        return 0;
     }
 
     /**
@@ -277,11 +279,11 @@ public final class UnnamedMachine implements MachineView {
     }
 
     /** The bytes of an unused store could also be the application's. They are, if it reads exactly all of them. */
-    private void tryLoad(InputStream state) throws IOException {
+    private void tryLoad(InputStream state, WholeRestore.Again retry) throws IOException {
         ByteArrayOutputStream empty = new ByteArrayOutputStream();
         machine.snapshot().writeTo(new DataOutputStream(empty));
         try {
-            used = load(state) == 0 && !Arrays.equals(empty.toByteArray(), StandInStore.UNUSED);
+            used = load(state, retry) == 0 && !Arrays.equals(empty.toByteArray(), StandInStore.UNUSED);
         } catch (IOException | RuntimeException foreign) {
             used = false;
         }
@@ -290,14 +292,14 @@ public final class UnnamedMachine implements MachineView {
         }
     }
 
-    private long load(InputStream state) throws IOException {
-        machine.restore(new DataInputStream(state) {
-            @Override
-            public void close() {
-                // The rest is counted below.
-            }
-        });
-        used = true;
-        return state.transferTo(OutputStream.nullOutputStream());
+    /** Returns the number of bytes that the state machine left unread. */
+    private long load(InputStream state, WholeRestore.Again retry) throws IOException {
+        try {
+            long unread = WholeRestore.run(machine::restore, state, retry);
+            used = true;
+            return unread;
+        } catch (IOException | UncheckedIOException | BufferUnderflowException e) {
+            throw new IOException(machine.getClass().getName() + " threw " + RestoreFailures.explain(e), e);
+        }
     }
 }

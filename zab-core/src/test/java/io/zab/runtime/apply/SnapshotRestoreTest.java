@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotRestoreTest {
     private static final Zxid ZXID = Zxid.of(1, 2);
 
-    private final SnapshotRestore restore = new SnapshotRestore(ZXID, text -> {}, text -> {});
+    private final SnapshotRestore restore = new SnapshotRestore(ZXID, text -> {});
 
     private static final class FailingDisk extends InputStream {
         @Override
@@ -45,13 +45,12 @@ class SnapshotRestoreTest {
             } catch (IOException e) {
                 // Swallow it, as a careless state machine would.
             }
-            return 0;
         };
         restore.run(careless, 1, 0, file, () -> file);
     }
 
     private void assertNoted(Reading reading) {
-        SnapshotRestore each = new SnapshotRestore(ZXID, text -> {}, text -> {});
+        SnapshotRestore each = new SnapshotRestore(ZXID, text -> {});
         assertThatThrownBy(() -> run(each, new FailingDisk(), reading)).hasMessage("thrown by a test");
         assertThatThrownBy(each::stopOnReadError)
                 .isInstanceOf(StoreFailure.class)

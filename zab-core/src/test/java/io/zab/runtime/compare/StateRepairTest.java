@@ -14,8 +14,7 @@ class StateRepairTest {
     @Test
     void unreadableOwnStateIsADiskFailure() {
         MountTable machines = new MountTable((StateMachine) null, List.of(), active -> {});
-        assertThatThrownBy(() ->
-                        StateRepair.restoreKept(new InMemoryDisk(), machines, "missing", Zxid.of(1, 0), 2, text -> {}))
+        assertThatThrownBy(() -> StateRepair.restoreKept(new InMemoryDisk(), machines, "missing", Zxid.of(1, 0), 2))
                 .isNotInstanceOf(StateMachineFailure.class)
                 .hasMessageContaining("Check the disk");
     }

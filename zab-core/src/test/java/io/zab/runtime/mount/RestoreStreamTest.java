@@ -1,11 +1,9 @@
 package io.zab.runtime.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
@@ -20,18 +18,21 @@ import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.DiskStore;
 import io.zab.storage.disk.InMemoryDisk;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** The stream that {@code restore} receives from a real store, in both snapshot formats. */
 class RestoreStreamTest {
@@ -39,26 +40,17 @@ class RestoreStreamTest {
     private static final int PIECE_BYTES = 1000;
 
     /** Spans several chunks of the file and of a section. */
-    private final byte[] state = new byte[250 * PIECE_BYTES];
+    private byte[] state = new byte[250 * PIECE_BYTES];
 
-    private final InMemoryDisk disk = new InMemoryDisk();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
-    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    private InMemoryDisk disk = new InMemoryDisk();
 
     private interface Restore {
         void from(DataInputStream in) throws IOException;
     }
 
     @BeforeEach
-    void listen() {
+    void fillState() {
         new Random(1).nextBytes(state);
-        lines.start();
-        logger.addAppender(lines);
-    }
-
-    @AfterEach
-    void stopListening() {
-        logger.detachAppender(lines);
     }
 
     @ParameterizedTest
@@ -72,7 +64,6 @@ class RestoreStreamTest {
             }
             assertThat(in.available()).isZero();
         });
-        assertThat(warnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -85,12 +76,55 @@ class RestoreStreamTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void unreadBytesAreLoggedEvenIfTheStreamWasClosed(int format) throws IOException {
-        restore(format, in -> {
+    void unreadBytesStopTheNodeEvenIfTheStreamWasClosed(int format) {
+        Restore partial = in -> {
             in.readLong();
             in.close();
-        });
-        assertThat(warnings()).singleElement().asString().contains("left 249992 bytes of the snapshot at 1:0 unread");
+        };
+        assertThatThrownBy(() -> restore(format, partial))
+                .isInstanceOf(StateMachineFailure.class)
+                .hasMessageContainingAll("left 249992 bytes of its snapshot unread", "its data is intact");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void oneUnreadByteStopsTheNode(int format) {
+        assertThatThrownBy(() -> restore(format, in -> in.readFully(new byte[state.length - 1])))
+                .hasMessageContaining("left 1 bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void bytesThatAreSkippedOnPurposeAreNoError(int format) throws IOException {
+        long[] skipped = {0};
+        restore(format, in -> skipped[0] = in.transferTo(OutputStream.nullOutputStream()));
+        assertThat(skipped[0]).isEqualTo(state.length);
+    }
+
+    /** The sizes put the end of the data at each position around the end of the reader's first block. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void unreadGzipTrailerIsNoError(int format) throws IOException {
+        byte[] noise = state;
+        for (int size = 480; size < 520; size++) {
+            ByteArrayOutputStream packed = new ByteArrayOutputStream();
+            try (OutputStream out = new GZIPOutputStream(packed)) {
+                out.write(noise, 0, size);
+            }
+            state = packed.toByteArray();
+            disk = new InMemoryDisk();
+            byte[] read = new byte[size];
+
+            restore(format, in -> new DataInputStream(new GZIPInputStream(in)).readFully(read));
+
+            assertThat(read).isEqualTo(Arrays.copyOf(noise, size));
+        }
+    }
+
+    @Test
+    void statelessMachineMayIgnoreTheSnapshotOfANodeThatHadNoStateMachine() {
+        state = StandInStore.UNUSED;
+        assertThatCode(() -> restore(1, in -> {})).doesNotThrowAnyException();
     }
 
     @Test
@@ -105,13 +139,6 @@ class RestoreStreamTest {
         assertThatThrownBy(() -> restore(2, truncatesFile))
                 .isNotInstanceOf(StateMachineFailure.class)
                 .hasMessageContaining("Check the disk");
-    }
-
-    private List<String> warnings() {
-        return lines.list.stream()
-                .map(ILoggingEvent::getFormattedMessage)
-                .filter(line -> line.startsWith("[restore/"))
-                .toList();
     }
 
     private void restore(int format, Restore restore) throws IOException {
@@ -155,7 +182,7 @@ class RestoreStreamTest {
         new MountVersion(0, "", 1).write(out);
         SnapshotSection.Writer section = new SnapshotSection.Writer(out);
         for (int at = 0; at < state.length; at += PIECE_BYTES) {
-            section.write(state, at, PIECE_BYTES);
+            section.write(state, at, Math.min(PIECE_BYTES, state.length - at));
         }
         section.finish();
     }

@@ -154,14 +154,22 @@ public record Replica(
     public void restore(byte[] bytes) {
         long unread;
         try {
-            unread = WholeRestore.run(loader::restore, new RestoreInput(bytes), () -> new RestoreInput(bytes));
+            unread = load(bytes);
         } catch (IOException | RuntimeException e) {
             throw new AssertionError(
                     "restore of " + label() + " cannot read its own snapshot: " + RestoreFailures.explain(e), e);
         }
         if (unread > 0) {
-            throw new AssertionError("restore of " + name + " left " + unread
-                    + " bytes unread. Read everything that the snapshot writes");
+            throw new AssertionError(describeUnread(unread));
         }
+    }
+
+    /** Restores a snapshot as a node does, and returns the number of bytes that stay unread. */
+    public long load(byte[] bytes) throws IOException {
+        return WholeRestore.run(loader::restore, new RestoreInput(bytes), () -> new RestoreInput(bytes));
+    }
+
+    public String describeUnread(long bytes) {
+        return "restore of " + name + " left " + bytes + " bytes unread. Read everything that the snapshot writes";
     }
 }
