@@ -154,7 +154,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
      *   <li>{@link NotAppliedException}: the command was not applied and never will be. The subclasses are
      *       {@link OverloadedException}, {@link PayloadTooLargeException}, {@link StorageLowException},
      *       {@link DeadlinePassedException} and {@link NodeClosedException}. A command also fails in this way if it
-     *       cannot be encoded, or if no quorum could decode it.
+     *       cannot be encoded, if no quorum could decode it, or if a state machine's {@code apply} proposes it.
      *   <li>{@link OutcomeUnknownException}: it may have been applied, or may still be.
      *   <li>{@link ResultLostException}: it ran once, but the result is unavailable, and may have been a rejection.
      * </ul>

@@ -63,6 +63,14 @@ public interface MountHost {
     /** Counts a command whose encoding has stopped at {@link #payloadBytesMax}, and returns its exception. */
     ZabException refuseAsTooLarge();
 
+    /**
+     * Returns the failure for a write that an application's {@code apply} requests from this node, or null for any other
+     * caller. {@link #propose} checks this only for the mount ids up to 255.
+     */
+    default @Nullable NotAppliedException refuseInApply() {
+        return null;
+    }
+
     /** Returns whether {@link ZabNodeBuilder#waitForRoom} is set. */
     boolean waitsForRoom();
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading.</b> Each start of a node needs a new instance. The node calls {@code apply}, {@code snapshot} and
  * {@code restore} from a single thread. A slow method delays proposals but not heartbeats. These methods must not wait
- * for a future of their own node, because it cannot succeed until they return. They may propose, but every node will
- * then make that proposal, and will make it again when it replays the log after a restart.
+ * for a future of their own node, because it cannot succeed until they return. A proposal from {@code apply} to its own node
+ * fails with {@link NotAppliedException}, because every node would make it, and make it again when it replays the log.
  *
  * <p><b>Stalls.</b> If one call of {@code apply} or {@code snapshot} lasts three seconds (three follower timeouts, if
  * that is longer), the node logs the thread's stack and reports not ready. A leader then transfers leadership to a

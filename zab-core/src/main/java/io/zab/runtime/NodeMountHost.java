@@ -2,6 +2,7 @@ package io.zab.runtime;
 
 import io.zab.AppliedCommand;
 import io.zab.MountHost;
+import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.QueryView;
 import io.zab.Timeouts;
@@ -62,6 +63,11 @@ final class NodeMountHost implements MountHost {
     @Override
     public ZabException refuseAsTooLarge() {
         return node.refuseAsTooLarge();
+    }
+
+    @Override
+    public @Nullable NotAppliedException refuseInApply() {
+        return node.refuseInApply();
     }
 
     @Override

@@ -96,6 +96,11 @@ final class NodeThreads {
                 || callbacks.stages().isSpareThread();
     }
 
+    /** Whether the caller is the {@code apply} of one of the application's state machines. */
+    boolean isInApply() {
+        return isApplyThread() && machines.table().isInApply();
+    }
+
     /** Whether the current thread is the apply thread. */
     boolean isApplyThread() {
         return Thread.currentThread() == apply;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MountTable {
     /** Higher ids belong to zab's own mounts. */
-    private static final int APPLICATION_ID_MAX = 255;
+    public static final int APPLICATION_ID_MAX = 255;
 
     private static final byte[] NO_RESULT = {};
 
@@ -59,6 +59,7 @@ public final class MountTable {
     private MountedDatabase database = MountedDatabase.NONE;
     private int databaseMount = MountedDatabase.NO_MOUNT;
     private BiFunction<Integer, Snapshot, Snapshot> watcher = (id, view) -> view;
+    private boolean inApply;
 
     /** Creates a table that never skips data. */
     public MountTable(@Nullable StateMachine application, List<MountSpec> mounts, Consumer<MountVersion> onActive) {
@@ -91,11 +92,19 @@ public final class MountTable {
             applyActivation(transaction);
             return null;
         }
+        inApply = id <= APPLICATION_ID_MAX;
         try {
             return applyCommand(id, transaction);
         } catch (CommandRejectedException e) {
             return new Rejection(e);
+        } finally {
+            inApply = false;
         }
+    }
+
+    /** Returns whether a state machine of the application is applying a command or migrating its schema. */
+    public boolean isInApply() {
+        return inApply;
     }
 
     private @Nullable Object applyCommand(int id, Transaction transaction) throws IOException {
@@ -132,7 +141,12 @@ public final class MountTable {
                 && mount.machine() instanceof VersionedSchema schema
                 && (before == null || before.version() < wanted.version())
                 && database.admits(transaction)) {
-            schema.migrateSchema(wanted.version(), transaction);
+            inApply = true;
+            try {
+                schema.migrateSchema(wanted.version(), transaction);
+            } finally {
+                inApply = false;
+            }
         }
     }
 

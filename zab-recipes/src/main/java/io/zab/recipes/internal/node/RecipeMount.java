@@ -6,6 +6,7 @@ import io.zab.Mount;
 import io.zab.MountHost;
 import io.zab.MountListener;
 import io.zab.NodeStatus;
+import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PeerId;
 import io.zab.SizedState;
@@ -231,6 +232,12 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
         return host().propose(record, Records.versionOf(record), NEVER, lane);
+    }
+
+    @Override
+    public @Nullable NotAppliedException refuseInApply() {
+        MountHost started = host;
+        return started == null ? null : started.refuseInApply();
     }
 
     @Override

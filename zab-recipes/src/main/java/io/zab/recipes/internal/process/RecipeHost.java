@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.process;
 
 import io.zab.MountHost;
+import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.recipes.internal.format.command.Records;
@@ -90,6 +91,11 @@ public interface RecipeHost extends Platform {
     /** See {@link MountHost#propose}. Only a real node supports it. The caller must not hold the monitor. */
     default CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
         throw new UnsupportedOperationException("This host has no node");
+    }
+
+    /** See {@link MountHost#refuseInApply}. */
+    default @Nullable NotAppliedException refuseInApply() {
+        return null;
     }
 
     /** Returns whether requests wait instead of failing while the node is at its request limit. */

@@ -342,6 +342,10 @@ final class Registrations implements StateListener {
             if (refusal != null) {
                 return ZabFuture.failed(refusal.toException());
             }
+            NotAppliedException inApply = process.host().refuseInApply();
+            if (inApply != null) {
+                return ZabFuture.failed(inApply);
+            }
             byte[] copy = next.clone();
             int bytes = Records.encode(new ConfigCommand.Register(0, id, key, copy)).length;
             int limit = process.settings().payloadBytesMax().getAsInt();

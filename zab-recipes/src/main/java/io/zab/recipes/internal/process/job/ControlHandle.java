@@ -42,8 +42,8 @@ public class ControlHandle implements JobControl {
     @Override
     @SuppressWarnings("unchecked") // The action completes with such an optional.
     public CompletableFuture<Optional<JobStatus>> status() {
-        return afterRead(
-                (status, completion) -> completion.complete(status, null), status -> (Optional<JobStatus>) status);
+        return process.readOperation(afterRead((status, completion) -> completion.complete(status, null)), status ->
+                (Optional<JobStatus>) status);
     }
 
     @Override
@@ -85,7 +85,7 @@ public class ControlHandle implements JobControl {
     @Override
     public CompletableFuture<Boolean> forceRelease(long token) {
         byte[] record = Records.encode(new JobCommand.Revoke(name, token));
-        return afterRead(
+        return changeAfterRead(
                 (status, completion) -> {
                     if (status.isEmpty()) {
                         completion.complete(JobRow.unknown(name), null);
@@ -109,7 +109,7 @@ public class ControlHandle implements JobControl {
 
     /** Reads first, so that a mistyped name neither creates a job nor activates version 2 of the mount. */
     final CompletableFuture<Void> control(Action action, boolean mustExist) {
-        return afterRead(
+        return changeAfterRead(
                 (status, completion) -> {
                     if (mustExist && status.isEmpty()) {
                         completion.complete(JobRow.unknown(name), null);
@@ -169,24 +169,24 @@ public class ControlHandle implements JobControl {
         process.views().fetch(query, RecipeProcess.onAnswer(completion, then));
     }
 
-    /** Runs the action under the monitor, once the state is current. */
-    private <T> CompletableFuture<T> afterRead(StatusAction action, Function<Object, T> mapping) {
-        return process.operation(
-                completion -> {
-                    long until = process.scheduler().now()
-                            + Checks.nanos(process.settings().proposeTimeout());
-                    process.host()
-                            .readBarrier(
-                                    MountHost.Lane.DIRECT_WAITING,
-                                    process.settings().proposeTimeout(),
-                                    (reached, failure) -> {
-                                        if (failure == null) {
-                                            jobs.afterJoins(name, until, () -> actIfOwner(action, completion));
-                                        } else {
-                                            completion.complete(null, failure);
-                                        }
-                                    });
-                },
-                mapping);
+    private <T> CompletableFuture<T> changeAfterRead(StatusAction action, Function<Object, T> mapping) {
+        return process.operation(afterRead(action), mapping);
+    }
+
+    /** Returns an operation that runs the action under the monitor, once the state is current. */
+    private Consumer<RecipeHost.Completion> afterRead(StatusAction action) {
+        return completion -> {
+            long until =
+                    process.scheduler().now() + Checks.nanos(process.settings().proposeTimeout());
+            process.host()
+                    .readBarrier(
+                            MountHost.Lane.DIRECT_WAITING, process.settings().proposeTimeout(), (reached, failure) -> {
+                                if (failure == null) {
+                                    jobs.afterJoins(name, until, () -> actIfOwner(action, completion));
+                                } else {
+                                    completion.complete(null, failure);
+                                }
+                            });
+        };
     }
 }

@@ -109,6 +109,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     /** Encodes an offer, and throws if it is invalid. */
     public PreparedOffer prepareOffer(T value, OfferOptions options) {
         Objects.requireNonNull(value, "value");
+        requireOutsideApply();
         long delayNanos = Checks.nanos(options.delay());
         byte[] bytes;
         try {
@@ -191,7 +192,16 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         return prepare(new KeyChange.DeliverAt(name, key, toMillis(time)));
     }
 
+    /** Another thread may submit a prepared request, as after a Spring transaction. */
+    private void requireOutsideApply() {
+        NotAppliedException refusal = process.host().refuseInApply();
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
     private PreparedChange prepare(KeyChange change) {
+        requireOutsideApply();
         Checks.require(Checks.name("key", Objects.requireNonNull(change.key(), "key")));
         consumers.beforeRequestForReadyMessage(name);
         return new PreparedChange(requests, order, change);
