@@ -28,6 +28,7 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
 
     @Override
     public void write(T value, DataOutput out) throws IOException {
+        CodecWatch.beforeWrite(type);
         if (hasAdditions) {
             StreamedValue.write(layout, value, out, StreamedValue.BUFFER_BYTES);
         } else {
@@ -37,6 +38,7 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
 
     @Override
     public T read(DataInput in) throws IOException {
+        CodecWatch.beforeRead(type);
         if (hasAdditions) {
             return Additions.read(layout, in, strict);
         }
@@ -51,11 +53,13 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
 
     @Override
     public byte[] encode(T value, int bytesMax) throws IOException {
+        CodecWatch.beforeWrite(type);
         return hasAdditions ? Additions.encode(layout, value, bytesMax) : ByteOutput.encode(layout, value, bytesMax);
     }
 
     @Override
     public T decode(byte[] bytes) throws IOException {
+        CodecWatch.beforeRead(type);
         if (!Additions.hasHeader(bytes)) {
             return decodePlain(bytes);
         }

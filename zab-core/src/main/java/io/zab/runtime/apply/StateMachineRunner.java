@@ -239,7 +239,12 @@ public final class StateMachineRunner {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             long length = opening(zxid, () -> store.snapshotBytes(zxid));
             SnapshotRestore.Access<InputStream> file = () -> store.openSnapshot(zxid);
-            restore.run(this::replaceState, format, length, opening(zxid, file), file);
+            restore.run(
+                    (stored, in, again) -> replaceState(zxid, stored, in, again),
+                    format,
+                    length,
+                    opening(zxid, file),
+                    file);
             return new Restored(length, System.nanoTime() - began);
         } catch (StoreFailure | StateMachineFailure e) {
             restore.stopOnReadError();
@@ -258,11 +263,12 @@ public final class StateMachineRunner {
         }
     }
 
-    private void replaceState(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
+    private void replaceState(Zxid zxid, int format, DataInputStream in, SnapshotSection.Source again)
+            throws IOException {
         if (format != Checkpoint.SNAPSHOT_FORMAT) {
             database().beginRestore();
         }
-        machines.restore(format, in, again);
+        machines.restoreStored(zxid, format, in, again);
     }
 
     private static <T> T opening(Zxid zxid, SnapshotRestore.Access<T> access) {

@@ -12,6 +12,7 @@ import io.zab.runtime.apply.SnapshotRestore;
 import io.zab.runtime.mount.LayoutFiles;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.SnapshotLayoutFiles;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.ondisk.OfflineDatabase;
 import io.zab.runtime.ondisk.OnDiskMachine;
@@ -122,6 +123,7 @@ final class OfflineReplay implements AutoCloseable {
         StoredHistory history = start.history();
         SnapshotHeader header = history.snapshot();
         Place base = header == null ? Place.NONE : header.place();
+        machines.useLayoutFiles(new SnapshotLayoutFiles(history.disk(), LOG::warn));
         history.readSnapshot((format, state) -> restore(base.zxid(), format, state::open));
         machines.database().endRestore(base);
         if (start.missed() != null) {
@@ -148,7 +150,12 @@ final class OfflineReplay implements AutoCloseable {
     void restore(Zxid zxid, int format, SnapshotRestore.Access<InputStream> state) throws IOException {
         SnapshotRestore restore = new SnapshotRestore(zxid, text -> {});
         try {
-            restore.run(machines::restore, format, 0, restore.track(state), state);
+            restore.run(
+                    (stored, in, again) -> machines.restoreStored(zxid, stored, in, again),
+                    format,
+                    0,
+                    restore.track(state),
+                    state);
         } catch (IOException | RuntimeException e) {
             restore.rethrowReadError();
             throw failures.of("restore the snapshot", e, "");

@@ -61,7 +61,7 @@ public final class LayoutFiles {
                     disk.delete(name); // It would be outdated when the mount next has a record codec.
                 }
             } else if (!layout.equals(read(name))) {
-                write(name, layout);
+                write(name, layout.toString());
             }
         } catch (IOException e) {
             warnOfError(name, e);
@@ -81,30 +81,37 @@ public final class LayoutFiles {
         }
     }
 
-    private void warnOfError(String name, IOException e) {
+    void warnOfError(String name, IOException e) {
         warnings.accept("cannot use the file " + name + " in " + disk.describe() + ": " + e
-                + ". Check the disk and its free space, or a change of the commands may go unnoticed");
+                + ". Check the disk and its free space, or a changed layout may go unnoticed");
     }
 
     /** Returns null if the file is missing or malformed. */
     private @Nullable CodecLayout read(String name) throws IOException {
-        if (!disk.exists(name)) {
-            return null;
-        }
-        try (DiskFile file = disk.open(name, false)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
-            file.read(0, bytes);
-            return CodecLayout.parse(new String(bytes.array(), 0, bytes.position(), UTF_8));
+        try {
+            return CodecLayout.parse(readText(name));
         } catch (IllegalArgumentException malformed) {
             return null;
         }
     }
 
-    private void write(String name, CodecLayout layout) throws IOException {
+    /** Returns an empty text if the file is missing. */
+    String readText(String name) throws IOException {
+        if (!disk.exists(name)) {
+            return "";
+        }
+        try (DiskFile file = disk.open(name, false)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+            file.read(0, bytes);
+            return new String(bytes.array(), 0, bytes.position(), UTF_8);
+        }
+    }
+
+    void write(String name, String text) throws IOException {
         String temporary = name + ".tmp";
         try (DiskFile file = disk.open(temporary, true)) {
             file.setSize(0);
-            file.write(0, ByteBuffer.wrap(layout.toString().getBytes(UTF_8)));
+            file.write(0, ByteBuffer.wrap(text.getBytes(UTF_8)));
             file.sync();
         }
         disk.rename(temporary, name);

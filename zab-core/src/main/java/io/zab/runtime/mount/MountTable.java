@@ -7,6 +7,7 @@ import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.VersionedSchema;
+import io.zab.Zxid;
 import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.support.Rejection;
@@ -60,6 +61,10 @@ public final class MountTable {
     private int databaseMount = MountedDatabase.NO_MOUNT;
     private BiFunction<Integer, Snapshot, Snapshot> watcher = (id, view) -> view;
     private boolean inApply;
+    private @Nullable SnapshotLayoutFiles layoutFiles;
+
+    /** Checks the application's reads while {@link #restoreStored} runs. */
+    private @Nullable SnapshotLayouts storedLayouts;
 
     /** Creates a table that never skips data. */
     public MountTable(@Nullable StateMachine application, List<MountSpec> mounts, Consumer<MountVersion> onActive) {
@@ -77,6 +82,11 @@ public final class MountTable {
     public void useDatabase(MountedDatabase opened) {
         database = opened;
         databaseMount = opened.mount();
+    }
+
+    /** Call this before the first snapshot or restore. Without it, no snapshot's layouts are stored or checked. */
+    public void useLayoutFiles(SnapshotLayoutFiles files) {
+        layoutFiles = files;
     }
 
     public MountedDatabase database() {
@@ -322,11 +332,11 @@ public final class MountTable {
         try {
             database.commit();
             if (snapshotFormat() == 1) {
-                Snapshot view = application.snapshot();
+                Snapshot view = group.layouts.capture(application::snapshot);
                 if (view == null) {
                     return null;
                 }
-                Snapshot watched = watcher.apply(0, group.add(view));
+                Snapshot watched = watcher.apply(0, group.layouts.watchView(group.add(view)));
                 return databaseMount == 0 ? databasePart.apply(watched) : watched;
             }
             return takeSections(group, null, databasePart);
@@ -368,14 +378,18 @@ public final class MountTable {
         int replaced = databaseView == null ? MountedDatabase.NO_MOUNT : databaseMount;
         Map<MountVersion, Snapshot> views = new LinkedHashMap<>();
         if (application.hasSection()) {
-            views.put(application.section(), group.add(replaced == 0 ? databaseView : application.snapshot()));
+            Snapshot view = replaced == 0 ? databaseView : group.layouts.capture(application::snapshot);
+            views.put(application.section(), group.layouts.watchView(group.add(view)));
         }
         for (MountVersion version : active.values()) {
+            // zab's own mounts version their snapshots, so their layouts are dropped.
+            SnapshotLayouts layouts = version.id() <= APPLICATION_ID_MAX ? group.layouts : new SnapshotLayouts();
             Snapshot view = version.id() == replaced
                     ? databaseView
-                    : Objects.requireNonNull(mounts.get(version.id())).machine().snapshot();
+                    : layouts.capture(
+                            Objects.requireNonNull(mounts.get(version.id())).machine()::snapshot);
             Objects.requireNonNull(view, "snapshot of " + version.label() + " returned null");
-            views.put(version, group.add(view));
+            views.put(version, layouts.watchView(group.add(view)));
         }
         views.replaceAll((version, view) -> {
             Snapshot section =
@@ -393,6 +407,28 @@ public final class MountTable {
             }
             kinds.writeTo(out);
         };
+    }
+
+    /** Stores the layouts with which a group has written the node's own snapshot. Any thread. */
+    public void storeLayouts(Zxid zxid, long checksum, OpenViews.Group group) {
+        if (layoutFiles != null) {
+            layoutFiles.store(zxid, checksum, group.layouts.written());
+        }
+    }
+
+    /** Like {@link #restore(int, DataInputStream, SnapshotSection.Source)}, but fails a read that contradicts the stored layouts. */
+    public void restoreStored(Zxid zxid, int format, DataInputStream in, SnapshotSection.Source again)
+            throws IOException {
+        storedLayouts = layoutFiles == null ? null : layoutFiles.load(zxid, again);
+        try {
+            restore(format, in, again);
+        } finally {
+            storedLayouts = null;
+        }
+    }
+
+    private WholeRestore.Target checked(int id, WholeRestore.Target restore) {
+        return storedLayouts == null || id > APPLICATION_ID_MAX ? restore : storedLayouts.watchRestore(restore);
     }
 
     /** Restores all state machines, each of which must read all its bytes. The caller must first end their {@link #views}. */
@@ -424,7 +460,7 @@ public final class MountTable {
         if (format == 1) {
             application.restoreKinds(InputStream.nullInputStream());
             countSnapshot(0, in.available() > 0);
-            application.restore("", in, again, retry(0, again));
+            restoreApplication("", in, again);
         } else if (format == DeferredReplay.SNAPSHOT_FORMAT) {
             // It starts a cluster's history, so no node has earlier state. Transactions would not replace such state.
             if (application.isUsed() || !active.isEmpty()) {
@@ -464,12 +500,17 @@ public final class MountTable {
                 }
                 section.skipRest();
             } else if (version.id() == 0) {
-                application.restore(version.name(), section, reopened, retry(0, reopened));
+                restoreApplication(version.name(), section, reopened);
             } else {
                 restoreMount(version, section, reopened);
             }
         }
         application.restoreKinds(in);
+    }
+
+    private void restoreApplication(String writer, InputStream state, SnapshotSection.Source again) throws IOException {
+        WholeRestore.Target target = checked(0, application.machine::restore);
+        application.restore(writer, state, again, () -> WholeRestore.run(target, state, retry(0, again)));
     }
 
     private WholeRestore.Again retry(int id, SnapshotSection.Source again) {
@@ -490,7 +531,8 @@ public final class MountTable {
         }
         long unread;
         try {
-            unread = WholeRestore.run(mount.machine()::restore, section, retry(version.id(), again));
+            unread = WholeRestore.run(
+                    checked(version.id(), mount.machine()::restore), section, retry(version.id(), again));
         } catch (IOException | RuntimeException e) {
             throw new IOException(version.label() + " threw " + RestoreFailures.explain(e), e);
         }

@@ -9,7 +9,6 @@ import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MachineView;
 import io.zab.protocol.control.MountVersion;
 import io.zab.storage.RestoreFailures;
-import io.zab.storage.WholeRestore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -43,6 +42,11 @@ public final class UnnamedMachine implements MachineView {
         TRY_LOAD,
         IGNORE,
         SKIP
+    }
+
+    /** Runs the state machine's {@code restore} on a section, and returns the number of bytes that it left unread. */
+    interface Loader {
+        long load() throws IOException;
     }
 
     private final MachineKind kind;
@@ -217,19 +221,17 @@ public final class UnnamedMachine implements MachineView {
      *
      * @param writer the section's name, which is empty in format 1 and up to 0.3.0
      * @param again opens the section once more
-     * @param retry does so too, and prepares the state machine for another restore
      */
-    void restore(String writer, InputStream state, SnapshotSection.Source again, WholeRestore.Again retry)
-            throws IOException {
+    void restore(String writer, InputStream state, SnapshotSection.Source again, Loader loader) throws IOException {
         switch (actionFor(writer, again)) {
             case LOAD -> {
-                long unread = load(state, retry);
+                long unread = load(loader);
                 // The snapshot of a node that had no state machine holds nothing to lose.
                 if (unread > 0 && !(writer.isEmpty() && isUnusedStore(again))) {
                     throw RestoreFailures.unread(machine.getClass().getName(), unread);
                 }
             }
-            case TRY_LOAD -> tryLoad(state, retry);
+            case TRY_LOAD -> tryLoad(loader);
             case SKIP -> skip();
             case IGNORE -> {}
         }
@@ -279,11 +281,11 @@ public final class UnnamedMachine implements MachineView {
     }
 
     /** The bytes of an unused store could also be the application's. They are, if it reads exactly all of them. */
-    private void tryLoad(InputStream state, WholeRestore.Again retry) throws IOException {
+    private void tryLoad(Loader loader) throws IOException {
         ByteArrayOutputStream empty = new ByteArrayOutputStream();
         machine.snapshot().writeTo(new DataOutputStream(empty));
         try {
-            used = load(state, retry) == 0 && !Arrays.equals(empty.toByteArray(), StandInStore.UNUSED);
+            used = load(loader) == 0 && !Arrays.equals(empty.toByteArray(), StandInStore.UNUSED);
         } catch (IOException | RuntimeException foreign) {
             used = false;
         }
@@ -292,10 +294,9 @@ public final class UnnamedMachine implements MachineView {
         }
     }
 
-    /** Returns the number of bytes that the state machine left unread. */
-    private long load(InputStream state, WholeRestore.Again retry) throws IOException {
+    private long load(Loader loader) throws IOException {
         try {
-            long unread = WholeRestore.run(machine::restore, state, retry);
+            long unread = loader.load();
             used = true;
             return unread;
         } catch (IOException | UncheckedIOException | BufferUnderflowException e) {
