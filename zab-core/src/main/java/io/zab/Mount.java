@@ -163,7 +163,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
      * @throws IllegalStateException if no node has been started with this mount
      */
     public CompletableFuture<R> propose(C command) {
-        return propose(command, host().proposeTimeout());
+        return propose(command, proposeTimeout());
     }
 
     /** Like {@link #propose(Object)}, with its own deadline. */
@@ -173,7 +173,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
 
     /** Like {@link #propose(Object)}, and also returns the command's zxid for {@link #readAtLeast}. */
     public CompletableFuture<AppliedCommand<R>> proposeWithZxid(C command) {
-        return proposeWithZxid(command, host().proposeTimeout());
+        return proposeWithZxid(command, proposeTimeout());
     }
 
     /** Like {@link #proposeWithZxid(Object)}, with its own deadline. */
@@ -181,10 +181,19 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return submit(command, deadline, true);
     }
 
+    private Duration proposeTimeout() {
+        return salvaged != null ? Duration.ZERO : host().proposeTimeout();
+    }
+
     @SuppressWarnings("unchecked") // The host completes the future with what this mount's state machine returned.
     private <T extends @Nullable Object> CompletableFuture<T> submit(C command, Duration deadline, boolean withZxid) {
         Objects.requireNonNull(command, "command");
         Objects.requireNonNull(deadline, "deadline");
+        if (salvaged != null) {
+            // A node refuses a proposal from apply through its future too, so both replay the log alike.
+            return ZabFuture.failed(new NotAppliedException("Not applied: " + this
+                    + " was filled by Backups, and has no node. Propose through a running node's mount"));
+        }
         MountHost started = host();
         byte[] encoded;
         int since;

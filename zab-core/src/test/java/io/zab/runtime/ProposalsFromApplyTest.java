@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.CommandRejectedException;
 import io.zab.Mount;
@@ -20,6 +21,7 @@ import io.zab.ZabNodeBuilder;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A proposal from {@code apply} is refused, and other code on the apply thread stays free to propose. */
@@ -120,6 +123,21 @@ class ProposalsFromApplyTest {
         start(builder().storage(storage).mount(restarted));
 
         assertThat(restarted.read(it -> it.total).join()).isEqualTo(TRIGGER);
+        assertRefused(1);
+    }
+
+    @Test
+    void offlineReplayRefusesTheProposalAsANodeDoes(@TempDir Path directory) {
+        ZabNode node = start(builder().storage(Storage.directory(directory)).mount(sum));
+        sum.propose(TRIGGER).join();
+        node.close();
+
+        Sum state = new Sum();
+        var loaded = Mount.of(1, "sum1", 1, Codec.longs(), state);
+        followUp(() -> loaded.propose(1L));
+        Backups.load(directory, loaded);
+
+        assertThat(state.total).isEqualTo(TRIGGER);
         assertRefused(1);
     }
 

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.zab.Codec;
+import io.zab.Mount;
 import io.zab.PayloadTooLargeException;
 import java.io.IOException;
 import java.time.Instant;
@@ -53,6 +54,14 @@ class JsonCodecsTest {
         assertThat(codecs(2).of(Order.class).decode(bytes)).isEqualTo(ORDER);
         assertThat(codecs(3).of(Order.class).decode(bytes)).isEqualTo(ORDER);
         assertThat(codecs(jackson).of(OldOrder.class).decode(bytes).orderId()).isEqualTo(ORDER.orderId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void mountAcceptsTheCodecAtALaterVersion(int jackson) {
+        Codec<Total.Command> codec = codecs(jackson).of(Total.Command.class);
+
+        assertThat(Mount.of(1, "total", 2, codec, new Total()).version()).isEqualTo(2);
     }
 
     @ParameterizedTest
