@@ -59,9 +59,11 @@ class JsonCodecsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void mountAcceptsTheCodecAtALaterVersion(int jackson) {
-        Codec<Total.Command> codec = codecs(jackson).of(Total.Command.class);
+        Codec<String> codec = codecs(jackson).of(String.class);
 
-        assertThat(Mount.of(1, "total", 2, codec, new Total()).version()).isEqualTo(2);
+        assertThat(Mount.of(1, "sender", 2, codec, new SendFromApplyTest.Sender())
+                        .version())
+                .isEqualTo(2);
     }
 
     @ParameterizedTest

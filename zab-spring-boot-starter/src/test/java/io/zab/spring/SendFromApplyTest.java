@@ -8,6 +8,7 @@ import io.zab.NotAppliedException;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.recipes.queue.OfferOptions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** A state machine bean that uses the template. */
 @Tag("integration")
 class SendFromApplyTest {
-    private static final class Sender implements TypedStateMachine<String, String> {
+    static final class Sender implements TypedStateMachine<String, String> {
         volatile ZabTemplate template;
 
         @Override
         public String apply(String message, Transaction transaction) {
             try {
-                template.send("orders", message);
+                template.send("orders", message, OfferOptions.defaults(), Codec.strings());
                 return "sent";
             } catch (NotAppliedException e) {
                 return e.getMessage();

@@ -277,6 +277,12 @@ class SimulationTest {
                 long countNow = count;
                 return out -> write(out, sumNow, countNow, ++written);
             }
+
+            @Override
+            public void restore(DataInputStream in) throws IOException {
+                super.restore(in);
+                in.skipNBytes(Long.BYTES);
+            }
         }
         sum(Stamped::new)
                 .digest(one -> new byte[] {(byte) one.sum, (byte) one.count})
