@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -126,19 +125,36 @@ class StartTest {
     }
 
     @Test
-    void instanceWithAnEmptySnapshotMayBeSharedAndReused() throws Exception {
-        assertSharedAndReused(new Forwarding(() -> {}));
+    void instanceWithAnEmptySnapshotMayBeReused() throws Exception {
+        StateMachine machine = new Forwarding(() -> {});
+        for (int round = 0; round < 2; round++) {
+            try (ZabNode node = startInMemory("a", machine)) {
+                assertThat(node.propose(bytes("x")).get().result()).isEmpty();
+            }
+        }
     }
 
-    private void assertSharedAndReused(StateMachine machine) throws Exception {
-        Function<String, ZabNode> start = cluster -> alone(cluster)
+    /** A state that is still empty may write an empty snapshot too. */
+    @Test
+    void instanceWithAnEmptySnapshotMayNotBeShared() {
+        StateMachine machine = new Forwarding(() -> {});
+        try (ZabNode unused = startInMemory("a", machine)) {
+            assertThatThrownBy(() -> startInMemory("b", machine).close()).hasMessageContaining("is in use");
+        }
+    }
+
+    private ZabNode startInMemory(String cluster, StateMachine machine) {
+        return alone(cluster)
                 .transport(new InMemoryNetwork().transport(1))
                 .storage(Storage.inMemory())
                 .stateMachine(machine)
                 .start();
+    }
+
+    private void assertSharedAndReused(StateMachine machine) throws Exception {
         for (int round = 0; round < 2; round++) {
-            try (ZabNode first = start.apply("a");
-                    ZabNode second = start.apply("b")) {
+            try (ZabNode first = startInMemory("a", machine);
+                    ZabNode second = startInMemory("b", machine)) {
                 assertThat(first.propose(bytes("x")).get().result()).isEmpty();
                 assertThat(second.propose(bytes("x")).get().result()).isEmpty();
             }

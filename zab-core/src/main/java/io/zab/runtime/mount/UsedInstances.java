@@ -66,7 +66,8 @@ public final class UsedInstances {
     private static void claim(Object instance, Object claim, boolean restores, String subject) {
         Use use = useOf(instance);
         String problem = use.claim != null ? "is in use by another node or mount" : earlierState(use, restores);
-        if (problem != null && !isStateless(instance)) {
+        // A state that another node is about to fill may still have an empty snapshot.
+        if (problem != null && hasFields(instance) && (use.claim != null || !hasEmptySnapshot(instance))) {
             throw new StartException(
                     subject + " is an instance of " + instance.getClass().getName() + " that " + problem
                             + ", so commands would count twice. Create a new instance for each start of each node");
@@ -84,15 +85,15 @@ public final class UsedInstances {
         return use.restored && !restores ? "has restored a snapshot before" : null;
     }
 
-    /** Returns whether the instance has no fields, or an empty snapshot. A new instance would then be no different. */
-    private static boolean isStateless(Object instance) {
+    private static boolean hasFields(Object instance) {
+        return Stream.<Class<?>>iterate(instance.getClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
+    }
+
+    private static boolean hasEmptySnapshot(Object instance) {
         if (instance instanceof OnDiskState) {
             return false;
-        }
-        if (Stream.<Class<?>>iterate(instance.getClass(), Objects::nonNull, Class::getSuperclass)
-                .flatMap(type -> Stream.of(type.getDeclaredFields()))
-                .allMatch(field -> Modifier.isStatic(field.getModifiers()))) {
-            return true;
         }
         try {
             Snapshot state = instance instanceof StateMachine untyped
