@@ -14,7 +14,6 @@ import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,11 +88,6 @@ public final class Model {
     /** Returns the last committed batch. */
     public ModelBatch committed() {
         return committed.get(committed.size() - 1);
-    }
-
-    /** Returns the committed batches, starting with the root. */
-    public List<ModelBatch> committedHistory() {
-        return Collections.unmodifiableList(committed);
     }
 
     /** Whether this batch is committed. */

@@ -62,11 +62,6 @@ public final class Coverage {
         targeted++;
     }
 
-    /** Returns the number of targeted faults. */
-    public synchronized long aimed() {
-        return targeted;
-    }
-
     /** Returns how often this fault was injected and had an effect. */
     public synchronized long count(Fault fault) {
         return faults[fault.ordinal()];
@@ -76,18 +71,8 @@ public final class Coverage {
         rollbacks[what.ordinal()]++;
     }
 
-    /** Returns how often a directory was rolled back. */
-    public synchronized long rollBacks() {
-        return rollbacks[RollbackEvent.MADE.ordinal()];
-    }
-
     void hit(CorruptionVerdict verdict) {
         corruptions[verdict.ordinal()]++;
-    }
-
-    /** Returns how often a directory was corrupted in a way that leads to quarantine. */
-    public synchronized long damagesNoticed() {
-        return corruptions[CorruptionVerdict.DETECTED.ordinal()];
     }
 
     void decided(boolean decided) {

@@ -87,11 +87,6 @@ public final class WatchedPeer {
         return newest == null ? null : newest.formation();
     }
 
-    /** Replaces {@link DriverSettings#recordNanos}. */
-    public void estimateApplyWith(LongSupplier recordNanos) {
-        state.recordNanos = recordNanos;
-    }
-
     /** Calls {@link Peer#start}. */
     public void start(long nowNanos) {
         state.clock = nowNanos;
