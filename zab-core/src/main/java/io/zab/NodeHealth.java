@@ -107,8 +107,8 @@ public final class NodeHealth {
      * <p>Another node is counted if it is connected to this one, is a voting member in service, has the same leader, and has
      * stored what this node knew to be committed about two seconds ago. One of the counted nodes must be connected to
      * enough of the rest to lead a quorum. A node without a leader cannot tell, so the check fails. It also fails
-     * during a voter change, and on a running voter in a cluster of one or two. It passes on a stopped node and on an
-     * observer.
+     * during a voter change, on a running voter in a cluster of one or two, and on one whose files were deleted or
+     * truncated. It passes on a stopped node and on an observer.
      *
      * <p>The result reserves nothing. All nodes of a healthy cluster pass, so restart only one at a time.
      */

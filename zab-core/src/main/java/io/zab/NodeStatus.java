@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *     before the first measurement
  * @param diskLow whether free space has fallen below the {@linkplain ZabNodeBuilder#diskReserve reserve}. The node
  *     rejects proposals until free space is somewhat above the reserve again. Free some space promptly: the node still
- *     stores other nodes' proposals, and stops if the disk fills up
+ *     stores other nodes' proposals, and stops if the disk fills up. Also true while the node rejects proposals because
+ *     files of its data directory are lost, which {@link NodeHealth#safeToRestart} then names
  * @param peers one entry for each other voter, ordered by id; also right after the start and after the node stops.
  *     {@link ClusterAdmin#members()} lists the observers
  * @param roleChanges the most recent role changes, oldest first

@@ -1,11 +1,11 @@
 package io.zab;
 
 /**
- * This node rejects proposals because its free disk space is below the {@linkplain ZabNodeBuilder#diskReserve reserve}.
- * Reads still work.
+ * This node rejects proposals because its free disk space is below the {@linkplain ZabNodeBuilder#diskReserve reserve},
+ * or because files of its data directory were deleted or truncated. Reads and backups still work.
  *
- * <p>The proposal was not applied. Retry on another node, or free some space: this node accepts proposals again
- * automatically once free space exceeds the reserve by one eighth.
+ * <p>The proposal was not applied. Retry on another node. If space is low, free some: this node accepts proposals again
+ * once free space exceeds the reserve by one eighth.
  */
 public final class StorageLowException extends NotAppliedException {
     private static final long serialVersionUID = 1;

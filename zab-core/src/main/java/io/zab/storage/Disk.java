@@ -27,6 +27,11 @@ public interface Disk extends AutoCloseable {
         return false;
     }
 
+    /** Whether another program has left fewer bytes than this under the name. */
+    default boolean isShorter(String name, long bytes) throws IOException {
+        return false;
+    }
+
     /**
      * Whether this is a regular file without another hard link, which can also be renamed while it is open. A link,
      * such as a backup, must keep its content.

@@ -43,6 +43,7 @@ public final class DiskStore implements Store {
     /** The base once all housekeeping is done. */
     private Zxid base;
 
+    private List<String> lost = List.of();
     private @Nullable Throwable failure;
 
     private DiskStore(
@@ -436,20 +437,41 @@ public final class DiskStore implements Store {
     @Override
     public List<String> lostFiles() throws IOException {
         if (!housekeeping.isIdle()) {
-            return List.of(); // Files are being renamed.
+            return lost; // Files are being renamed.
         }
-        List<String> lost = new ArrayList<>();
-        if (!disk.exists(Identity.NAME)) {
-            lost.add(Identity.NAME);
+        List<String> found = new ArrayList<>();
+        for (String name : List.of(Identity.NAME, MetaFile.NAME)) {
+            if (lacks(name, 1)) {
+                found.add(name);
+            }
         }
-        if (!disk.exists(MetaFile.NAME) || disk.isReplaced(MetaFile.NAME) || meta.wasTruncated()) {
-            lost.add(MetaFile.NAME);
+        if (!base.equals(Zxid.NONE) && lacks(Snapshots.path(base), 1)) {
+            found.add(Snapshots.path(base));
         }
-        if (!base.equals(Zxid.NONE) && !disk.exists(Snapshots.path(base))) {
-            lost.add(Snapshots.path(base));
+        for (Segment segment : log.segmentsAfter(base)) {
+            if (lacks(segment.path(), segment.end()) || segment.wasTruncated()) {
+                found.add(segment.path());
+            }
         }
-        lost.addAll(log.lostSegments());
+        lost = List.copyOf(found);
         return lost;
+    }
+
+    private boolean lacks(String name, long bytes) throws IOException {
+        return !disk.exists(name) || disk.isShorter(name, bytes);
+    }
+
+    @Override
+    public boolean hasReplacedFiles() throws IOException {
+        if (!housekeeping.isIdle()) {
+            return false;
+        }
+        for (Segment segment : log.segmentsAfter(base)) {
+            if (disk.isReplaced(segment.path())) {
+                return true;
+            }
+        }
+        return disk.isReplaced(MetaFile.NAME);
     }
 
     @Override

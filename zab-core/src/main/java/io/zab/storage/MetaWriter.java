@@ -45,10 +45,6 @@ final class MetaWriter implements AutoCloseable {
         }
     }
 
-    boolean wasTruncated() throws IOException {
-        return file.size() == 0;
-    }
-
     @Override
     public void close() throws IOException {
         file.close();

@@ -333,15 +333,9 @@ final class SegmentedLog implements AutoCloseable {
         }
     }
 
-    /** Returns the paths of the segments that were deleted, replaced or truncated by another program. */
-    List<String> lostSegments() throws IOException {
-        List<String> lost = new ArrayList<>();
-        for (Segment segment : segments) {
-            if (!disk.exists(segment.path()) || disk.isReplaced(segment.path()) || segment.wasTruncated()) {
-                lost.add(segment.path());
-            }
-        }
-        return lost;
+    /** Returns the segments that a start from this snapshot needs. */
+    List<Segment> segmentsAfter(Zxid snapshot) {
+        return List.copyOf(segments.subList(firstSegmentAfter(snapshot), segments.size()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.storage.disk.FileDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -71,10 +72,60 @@ class LostFilesTest {
 
     @ParameterizedTest
     @MethodSource("openFiles")
-    void reportsOpenFileReplacedByCopy(String name) throws IOException {
+    void openFileReplacedByCopyIsNotLost(String name) throws IOException {
         Path copy = Files.copy(data.resolve(name), data.resolve("copy"));
         Files.move(copy, data.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(store.lostFiles()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("neededFiles")
+    void reportsEmptiedFile(String name) throws IOException {
+        Files.write(data.resolve(name), new byte[0]);
         assertThat(store.lostFiles()).containsExactly(name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("neededFiles")
+    void reportsFileThatLogRotationReplacedByAnEmptyOne(String name) throws IOException {
+        Files.move(data.resolve(name), data.resolve(name + ".1"));
+        Files.createFile(data.resolve(name));
+        assertThat(store.lostFiles()).containsExactly(name);
+    }
+
+    @Test
+    void segmentThatTheSnapshotCoversIsNotNeeded() throws IOException {
+        store.writeSnapshot(new SnapshotHeader(z(1, 1), EpochEnds.of(z(1, 1), 0), List.of(), List.of()))
+                .close();
+        store.perform(new StoreOp.PublishSnapshot(z(1, 1), z(1, 0)));
+        Files.delete(data.resolve(OLD_SEGMENT));
+
+        assertThat(store.lostFiles()).isEmpty();
+        store.close();
+        store = open(new FileDisk(data), 1);
+        assertThat(store.recovered().quarantine()).isZero();
+    }
+
+    @Test
+    void truncationLosesNoFile() throws IOException {
+        store.perform(new StoreOp.Truncate(z(1, 1), z(1, 0)));
+        assertThat(store.lostFiles()).isEmpty();
+        promise(store, 2);
+        append(store, epoch(z(1, 1), 2));
+        assertThat(store.lostFiles()).isEmpty();
+    }
+
+    @Test
+    void installationOfASnapshotLosesNoFile() throws IOException {
+        SnapshotHeader header = new SnapshotHeader(z(1, 9), EpochEnds.of(z(1, 9), 0), List.of(), List.of());
+        store.writeSnapshot(header).close();
+        byte[] file = Files.readAllBytes(data.resolve(Snapshots.writtenPath(z(1, 9))));
+        store.discardSnapshot(z(1, 9));
+
+        store.perform(new StoreOp.ReceiveChunk(z(1, 9), 0, ByteBuffer.wrap(file)));
+        assertThat(store.lostFiles()).isEmpty();
+        store.perform(new StoreOp.InstallSnapshot(header));
+        assertThat(store.lostFiles()).isEmpty();
     }
 
     @Test

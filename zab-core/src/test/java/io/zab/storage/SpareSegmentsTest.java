@@ -204,6 +204,26 @@ class SpareSegmentsTest {
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
+    void housekeepingNeitherLosesAFileNorHidesALoss() throws IOException {
+        try (RecyclingLog real = new RecyclingLog(new FileDisk(root)).start()) {
+            real.withSpares(3);
+            for (int i = 0; i < 5; i++) {
+                real.fill(1);
+                assertThat(real.store.lostFiles()).isEmpty();
+                real.finishHousekeeping();
+                assertThat(real.store.lostFiles()).isEmpty();
+            }
+
+            Files.delete(root.resolve("identity"));
+            assertThat(real.store.lostFiles()).containsExactly("identity");
+            real.withSpares(3).fill(1);
+            real.store.prove();
+            assertThat(real.store.lostFiles()).containsExactly("identity");
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
     void deletingTheSparesOfARunningNodeLosesNothing() throws IOException {
         RecyclingLog real = new RecyclingLog(new FileDisk(root));
         try (real) {

@@ -5,13 +5,17 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Store;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that the data directory is still locked and complete. Confined to the log thread. */
 final class DirectoryMonitor {
     private static final int NAMES_MAX = 5;
+    private static final String REMEDY =
+            "If other nodes report the same, write a backup first. Otherwise restart this node, and it fetches the state from the others";
 
     private final Store store;
     private final NodeLog log;
+    private @Nullable String loss;
 
     DirectoryMonitor(Store store, NodeLog log) {
         this.store = store;
@@ -19,12 +23,13 @@ final class DirectoryMonitor {
     }
 
     /**
-     * Runs the checks. Lost files are only logged, because stopping would destroy what may be the last copy of the
-     * data.
+     * Runs the checks. Lost files do not stop the node, because its heap may be the last copy of the data.
      *
+     * @return what is lost and what to do, or null
      * @throws IOException if another process has opened the directory
      */
-    void check() throws IOException {
+    @Nullable
+    String check() throws IOException {
         try {
             store.renewLock();
         } catch (DataDirectoryException e) {
@@ -36,31 +41,35 @@ final class DirectoryMonitor {
             log.warnRateLimited("directory-lock", "cannot renew the lock on the data directory: " + e);
         }
         try {
-            if (!store.exists()) {
-                warn("the data directory was deleted while this node was running. The node stops at the latest when"
-                        + " the log needs a new file");
-            } else {
-                warnOfLostFiles(store.lostFiles());
+            loss = describeLoss();
+            if (loss != null) {
+                log.warnRateLimited(
+                        "directory-gone", loss + ". Exclude the directory from clean-up and log rotation jobs");
+            } else if (store.hasReplacedFiles()) {
+                log.warnRateLimited(
+                        "directory-replaced",
+                        "open files of the data directory seem to have been replaced, so the next start may miss later writes. "
+                                + REMEDY);
             }
         } catch (IOException e) {
             // A failing disk is detected by writes, so this is only a warning.
             log.warnRateLimited("directory-check", "cannot check the files of the data directory: " + e);
         }
+        return loss;
     }
 
-    private void warnOfLostFiles(List<String> lost) {
-        if (!lost.isEmpty()) {
-            warn("files of the data directory were deleted, replaced or truncated while this node was running: "
+    private @Nullable String describeLoss() throws IOException {
+        String what = "the data directory was deleted";
+        if (store.exists()) {
+            List<String> lost = store.lostFiles();
+            if (lost.isEmpty()) {
+                return null;
+            }
+            what = "files of the data directory ("
                     + String.join(", ", lost.subList(0, Math.min(NAMES_MAX, lost.size())))
                     + (lost.size() > NAMES_MAX ? " and " + (lost.size() - NAMES_MAX) + " more" : "")
-                    + ". Exclude the directory from clean-up and log rotation jobs");
+                    + ") were deleted or truncated";
         }
-    }
-
-    private void warn(String what) {
-        log.warnRateLimited(
-                "directory-gone",
-                what + ". This node's data will be lost when it stops. If other nodes report the same, write a backup"
-                        + " first. Otherwise restart this node, and it fetches the state from the others");
+        return what + " while this node was running, so its data will be lost when it stops. " + REMEDY;
     }
 }

@@ -8,11 +8,12 @@ import io.zab.runtime.support.RuntimeMark;
 import io.zab.storage.Store;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Monitors free disk space, because a write to a full disk stops the node. Below the reserve, the node rejects its own
  * proposals and asks once to transfer leadership, but still stores other nodes' proposals. It recovers at
- * {@link #resumeBytes}.
+ * {@link #resumeBytes}. A voter does the same while files that its next start needs are lost.
  *
  * <p>The log thread measures, because the call may block. Any thread may read the result.
  */
@@ -22,7 +23,7 @@ public final class DiskSpace {
     private final Store store;
     private final long reserveBytes;
     private final NodeScope scope;
-    private volatile DiskMeasurement latest = new DiskMeasurement(Long.MAX_VALUE, false);
+    private volatile DiskMeasurement latest = new DiskMeasurement(Long.MAX_VALUE, false, null);
 
     /** Set when a snapshot did not fit. That can happen between two measurements. */
     private final AtomicBoolean snapshotLackedSpace = new AtomicBoolean();
@@ -105,10 +106,23 @@ public final class DiskSpace {
         }
     }
 
+    /** An observer's files hold no acknowledged write, so their loss changes nothing here. */
+    void onFilesChecked(@Nullable String found) {
+        String loss = scope.board().isObserver() ? null : found;
+        boolean recovered = loss == null && latest.loss() != null;
+        latest = new DiskMeasurement(latest.usableBytes(), latest.low(), loss);
+        if (loss != null) {
+            requestTransfer();
+        } else if (recovered) {
+            transferRequested = false;
+            scope.log().info("the data directory is complete again");
+        }
+    }
+
     void update(long usable) {
         boolean was = latest.low();
         boolean low = usable < (was ? resumeBytes() : reserveBytes);
-        latest = new DiskMeasurement(usable, low);
+        latest = new DiskMeasurement(usable, low, latest.loss());
         if (low) {
             RuntimeMark.DISK_LOW.hit();
             scope.log()
@@ -137,7 +151,7 @@ public final class DiskSpace {
             PendingTransfer transfer = new PendingTransfer(null, () -> {}, null);
             var unused = transfer.future().whenComplete((done, cause) -> {
                 if (cause != null) {
-                    scope.log().info("this node keeps leading although its disk is low: " + cause.getMessage());
+                    scope.log().info("this node keeps leading although it rejects proposals: " + cause.getMessage());
                 }
             });
             scope.mailbox().put(transfer);

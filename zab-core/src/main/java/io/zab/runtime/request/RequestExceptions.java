@@ -75,6 +75,11 @@ public final class RequestExceptions {
                 + enoughAgainBytes + " bytes free");
     }
 
+    public ZabException filesLost(String loss) {
+        return new StorageLowException(NOT_APPLIED + "on " + nodeLabel() + ", " + loss
+                + ". Phase: not accepted. Retrying on another node is safe");
+    }
+
     public ZabException closed(String prefix, @Nullable String stoppedBy) {
         return new NodeClosedException(prefix + board.nodeLabel()
                 + (stoppedBy == null ? " is closed" : " has stopped: " + stoppedBy)

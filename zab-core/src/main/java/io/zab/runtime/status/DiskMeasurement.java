@@ -1,8 +1,11 @@
 package io.zab.runtime.status;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * The free disk space at one moment.
+ * The state of the data directory at one moment. The node rejects proposals if the space is low or files are lost.
  *
- * @param low whether this node rejects proposals
+ * @param loss which files are lost and what to do, or null
  */
-public record DiskMeasurement(long usableBytes, boolean low) {}
+public record DiskMeasurement(
+        long usableBytes, boolean low, @Nullable String loss) {}

@@ -420,7 +420,7 @@ public final class StatusBoard {
                     permits.bytes(),
                     syncs,
                     measurement.usableBytes(),
-                    measurement.low(),
+                    measurement.low() || measurement.loss() != null,
                     others(peer.peers(), peer.role(), System.nanoTime() - now.atNanos),
                     List.copyOf(roleChanges),
                     List.copyOf(steps),

@@ -117,6 +117,12 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public boolean isShorter(String name, long bytes) throws IOException {
+        BasicFileAttributes attributes = attributes(root.resolve(name));
+        return attributes != null && attributes.size() < bytes;
+    }
+
+    @Override
     public boolean canRecycle(String name) {
         return FileRemover.sizeIfOnlyName(root.resolve(name)) >= 0;
     }

@@ -34,6 +34,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -168,27 +169,14 @@ class DiskSpaceTest {
     private final Mailbox<Input> protocol = new Mailbox<>();
 
     private DiskSpace alone(Role role) {
+        return alone(role, PeerMembers.UNKNOWN);
+    }
+
+    private DiskSpace alone(Role role, PeerMembers members) {
         PeerId self = PeerId.of(1);
         Zxid none = Zxid.NONE;
         PeerStatus status = new PeerStatus(
-                role,
-                self,
-                1,
-                true,
-                1,
-                none,
-                none,
-                none,
-                none,
-                true,
-                true,
-                true,
-                null,
-                0,
-                0,
-                List.of(),
-                "",
-                PeerMembers.UNKNOWN);
+                role, self, 1, true, 1, none, none, none, none, true, true, true, null, 0, 0, List.of(), "", members);
         StatusBoard board = new StatusBoard("low", self, new Permits(1, 1), null, status);
         return new DiskSpace(new FakeStore(), RESERVE, Scopes.of(protocol, board, new NodeLog("low", self)));
     }
@@ -206,6 +194,15 @@ class DiskSpaceTest {
         assertThat(protocol.poll()).isEmpty();
         space.update(0);
         assertThat(protocol.poll()).hasSize(1);
+    }
+
+    @Test
+    void observerWithLostFilesRejectsNothing() {
+        var voters = new TreeSet<>(List.of(PeerId.of(2)));
+        var observers = new TreeSet<>(List.of(PeerId.of(1)));
+        DiskSpace space = alone(Role.FOLLOWING, new PeerMembers(voters, new TreeSet<>(), observers, 0));
+        space.onFilesChecked("the data directory was deleted");
+        assertThat(space.latest().loss()).isNull();
     }
 
     @Test

@@ -53,7 +53,7 @@ class StatusBoardTest {
     }
 
     private NodeStatus status() {
-        return board.status(0, new DiskMeasurement(Long.MAX_VALUE, false));
+        return board.status(0, new DiskMeasurement(Long.MAX_VALUE, false, null));
     }
 
     private NodeStatus.Peer other() {

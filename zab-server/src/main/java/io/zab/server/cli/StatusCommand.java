@@ -67,9 +67,8 @@ final class StatusCommand extends ClientCommand {
                     "quarantine earlier files were moved to " + status.get("quarantine") + " in the data directory");
         }
         if (Boolean.TRUE.equals(status.get("diskLow"))) {
-            out.println(
-                    "disk low   " + status.get("diskUsableBytes") + " bytes free, below the reserve: the node rejects"
-                            + " proposals until space is freed; its log says how much is needed");
+            out.println("disk low   " + status.get("diskUsableBytes") + " bytes free: the node rejects"
+                    + " proposals because space is low or files are lost; its log says which");
         }
         if (status.get("failure") != null) {
             out.println("failure    " + status.get("failure"));

@@ -41,8 +41,8 @@ final class Availability {
         NodeStatus status =
                 backend instanceof ManagedNode managed ? managed.node().status() : null;
         if (status != null && status.diskLow()) {
-            throw new StorageLowException("Not applied: the node's disk has only " + status.diskUsableBytes()
-                    + " bytes free. Free some space, or use another instance");
+            throw new StorageLowException("Not applied: the node's disk is low or has lost files, with "
+                    + status.diskUsableBytes() + " bytes free. Use another instance, and see this node's log");
         }
         if (hasStopped()) {
             throw new NodeClosedException("Not applied: the node has stopped. Use another instance");

@@ -321,7 +321,8 @@ final class Pipeline {
     }
 
     private void failForLowDisk(Pending pending) {
-        server.warn("Refused a ZooKeeper write because the disk is low. Free some space");
+        server.warn(
+                "Refused a ZooKeeper write because the disk is low or has lost files. The node's own warning says which");
         pending.answer = () -> Reply.failed(ErrorCode.SYSTEM_ERROR);
     }
 

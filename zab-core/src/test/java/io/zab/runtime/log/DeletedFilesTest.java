@@ -1,0 +1,183 @@
+package io.zab.runtime.log;
+
+import static io.zab.runtime.Journal.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Role;
+import io.zab.StorageLowException;
+import io.zab.Waits;
+import io.zab.ZabNode;
+import io.zab.runtime.NodeConfigs;
+import io.zab.runtime.NodeStarter;
+import io.zab.storage.Disk;
+import io.zab.storage.disk.FileDisk;
+import io.zab.storage.disk.InMemoryDisk;
+import io.zab.transport.InMemoryNetwork;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Another program changes the files of a running node. */
+@Timeout(90)
+@Tag("integration")
+@DisabledOnOs(OS.WINDOWS)
+class DeletedFilesTest {
+    private static final Duration WAIT = Duration.ofSeconds(20);
+
+    private final InMemoryNetwork network = new InMemoryNetwork();
+    private final List<ZabNode> nodes = new ArrayList<>();
+    private final AtomicInteger checks = new AtomicInteger();
+
+    @TempDir
+    private Path root;
+
+    private ZabNode start(Disk... disks) throws Exception {
+        for (int id = 1; id <= disks.length; id++) {
+            nodes.add(NodeStarter.start(NodeConfigs.of(id, disks.length, network, counted(disks[id - 1]), 1 << 20, 0)));
+        }
+        for (ZabNode node : nodes) {
+            node.awaitReady(WAIT);
+        }
+        assertThat(refusal(nodes.get(0))).isNull();
+        return nodes.get(0);
+    }
+
+    /** Each check of the directory begins by renewing the lock. */
+    private Disk counted(Disk real) {
+        return (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, args) -> {
+                    checks.addAndGet(method.getName().equals("renewLock") ? 1 : 0);
+                    try {
+                        return method.invoke(real, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private void awaitCheck() throws Exception {
+        int before = checks.get();
+        await("a whole check", () -> checks.get() >= before + 2);
+    }
+
+    private Path data(int id) {
+        return root.resolve("node-" + id);
+    }
+
+    private Disk disk(int id) {
+        return new FileDisk(data(id));
+    }
+
+    private List<Path> segments(int id) throws IOException {
+        try (Stream<Path> files = Files.list(data(id).resolve("log"))) {
+            return files.toList();
+        }
+    }
+
+    private static void await(String what, Callable<Boolean> condition) throws Exception {
+        Waits.until(WAIT, () -> what, condition::call);
+    }
+
+    private static Throwable refusal(ZabNode node) throws Exception {
+        try {
+            node.propose(bytes("x")).get(20, TimeUnit.SECONDS);
+            return null;
+        } catch (ExecutionException e) {
+            return e.getCause();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(ZabNode::close);
+    }
+
+    @Test
+    void leaderWithDeletedLogRejectsProposalsAndTransfersLeadership() throws Exception {
+        start(disk(1), disk(2), disk(3));
+        int id = nodes.get(0).status().leader().value();
+        ZabNode node = nodes.get(id - 1);
+        for (Path segment : segments(id)) {
+            Files.delete(segment);
+        }
+
+        await(
+                "another leader",
+                () -> node.status().role() == Role.FOLLOWING && node.status().ready());
+
+        assertThat(refusal(node)).isInstanceOf(StorageLowException.class).hasMessageContaining(".log");
+        assertThat(node.status().diskLow()).isTrue();
+        assertThat(node.health().safeToRestart().ok()).isFalse();
+        assertThat(node.health().safeToRestart().reason()).contains(".log", "backup");
+        assertThat(node.health().live().ok()).isTrue();
+        assertThat(refusal(nodes.get(id % 3))).isNull();
+    }
+
+    @Test
+    void nodeWithEmptiedLogServesReadsAndBackups() throws Exception {
+        ZabNode node = start(disk(1));
+        for (Path segment : segments(1)) {
+            Files.write(segment, new byte[0]);
+        }
+
+        await("a refusal", () -> refusal(node) instanceof StorageLowException);
+
+        assertThat(node.read(() -> "read").get(20, TimeUnit.SECONDS)).isEqualTo("read");
+        node.admin().backup(root.resolve("backup"), WAIT).get(20, TimeUnit.SECONDS);
+        assertThat(root.resolve("backup")).isNotEmptyFile();
+    }
+
+    @Test
+    void nodeWithoutItsDirectoryRejectsProposalsUntilItIsBack() throws Exception {
+        ZabNode node = start(disk(1));
+        Path moved = Files.move(data(1), root.resolve("moved"));
+        await("a refusal", () -> refusal(node) instanceof StorageLowException);
+        node.admin().backup(root.resolve("backup"), WAIT).get(20, TimeUnit.SECONDS);
+
+        Files.createSymbolicLink(data(1), moved);
+
+        await("a write", () -> refusal(node) == null);
+        assertThat(node.status().diskLow()).isFalse();
+    }
+
+    @Test
+    void filesThatWereReplacedByCopiesRejectNothing() throws Exception {
+        ZabNode node = start(disk(1));
+        List<Path> files = new ArrayList<>(segments(1));
+        files.add(data(1).resolve("meta"));
+        for (Path file : files) {
+            Files.move(Files.copy(file, root.resolve("copy")), file, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        awaitCheck();
+
+        assertThat(refusal(node)).isNull();
+    }
+
+    @Test
+    void inMemoryStorageRejectsNothing() throws Exception {
+        ZabNode node = start(new InMemoryDisk());
+
+        awaitCheck();
+
+        assertThat(refusal(node)).isNull();
+    }
+}
