@@ -90,8 +90,8 @@ public interface ConfigStore {
 
     /**
      * Keeps an ephemeral key in the store while this node is alive, for service discovery. The key is deleted when the
-     * node's session ends, and written again in each new session. If another writer replaces it, it returns once the
-     * key is absent.
+     * node's session ends, and written again in each new session. If another process puts a value, the registration
+     * keeps that value and makes it ephemeral. If another session takes the key, it returns once the key is absent.
      *
      * @throws IllegalArgumentException if the key is empty
      * @throws LimitExceededException if the key or the value is too large

@@ -20,7 +20,7 @@ public interface Registration extends AutoCloseable {
      */
     CompletableFuture<Long> update(byte[] value);
 
-    /** Deletes the key, without waiting, unless another writer has replaced it. Further calls change nothing. */
+    /** Deletes the key, without waiting, unless another session has taken it. Further calls change nothing. */
     @Override
     void close();
 }

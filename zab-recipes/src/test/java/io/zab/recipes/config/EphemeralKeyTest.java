@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ephemeral keys, registrations and guarded writes under scripted faults. Node 2 owns them and node 1 watches. */
 class EphemeralKeyTest {
@@ -289,7 +291,100 @@ class EphemeralKeyTest {
         cluster.await(other.put("a", bytes("2")));
         cluster.advance(PAST_EXPIRY);
 
-        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->2");
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->2", "a:2>2");
+    }
+
+    private ConfigStore ownerOn(boolean client) {
+        return client ? cluster.connect(2, "any").zab.config() : owner;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keyThatAnotherProcessHasEditedEndsWithItsRegistration(boolean client) {
+        Registration registration = register(ownerOn(client), "a", "1");
+
+        cluster.await(other.put("a", bytes("2")));
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(cluster.await(other.get("a")).orElseThrow().isEphemeral()).isTrue();
+        cluster.await(other.delete("a"));
+        cluster.advance(Duration.ofSeconds(1));
+        registration.close();
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2", "a:2>2", "a:2>-", "a:->2", "a:2>-");
+    }
+
+    @Test
+    void rollbackByAnotherProcessEndsWithTheSessionAndReturnsInTheNext() {
+        Registration registration = register(owner, "a", "1");
+        long second = cluster.await(registration.update(bytes("2")));
+
+        cluster.await(other.rollback("a", cluster.await(registration.registered()), second));
+        cluster.run();
+        loseSession();
+
+        assertThat(watcher.calls).endsWith("a:2>1", "a:1>1", "a:1>-", "a:->1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void editBetweenTwoSessionsIsKept(boolean client) {
+        register(ownerOn(client), "a", "1");
+        cluster.node(2).connected = false;
+        cluster.advance(PAST_EXPIRY.multipliedBy(5));
+        cluster.await(other.put("a", bytes("2")));
+
+        cluster.node(2).connected = true;
+        cluster.advance(PAST_EXPIRY.multipliedBy(2));
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->2", "a:2>2");
+    }
+
+    @Test
+    void editThatArrivesInASnapshotBecomesEphemeral() throws Exception {
+        register(owner, "a", "1");
+        cluster.node(2).stalled = true;
+        cluster.await(other.put("a", bytes("2")));
+
+        cluster.node(2).catchUpBySnapshot();
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2", "a:2>2");
+    }
+
+    @Test
+    void rejectedRewriteOfAnEditDoesNotOverwriteTheNextEdit() {
+        register(owner, "a", "1");
+        cluster.node(2).rejections = 1;
+
+        var unused = other.put("a", bytes("2"));
+        cluster.await(other.put("a", bytes("3")));
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2", "a:2>3", "a:3>3");
+    }
+
+    @Test
+    void rewriteOfAnEditLeavesAKeyThatAnotherSessionHasTaken() {
+        register(owner, "a", "1");
+        cluster.await(other.txn().putEphemeral("b", bytes("0")).commit());
+
+        var unused = other.put("a", bytes("2"));
+        cluster.await(other.txn().putEphemeral("a", bytes("3")).commit());
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(watcher.calls).endsWith("a:1>2", "a:2>3");
+    }
+
+    @Test
+    void newRegistrationReplacesAnEarlierPermanentValue() {
+        register(owner, "b", "0");
+
+        var unused = other.put("a", bytes("1"));
+        register(owner, "a", "2");
+        loseSession();
+
+        assertThat(watcher.calls).filteredOn(call -> call.startsWith("a")).endsWith("a:->2");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.zab.recipes.internal.format.command.ConfigCommand;
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.format.config.Version;
 import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
@@ -38,8 +39,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ephemeral keys that one process writes again in each new session, and whenever they are absent. The latter write
- * requires that the key is still absent, so two owners do not overwrite each other.
+ * The ephemeral keys that one process writes again in each new session, whenever they are absent, and whenever another
+ * process has made them permanent. The last two writes require that the key is unchanged, so they overwrite no other writer.
  */
 final class Registrations implements StateListener {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -101,9 +102,7 @@ final class Registrations implements StateListener {
                 keys.isEmpty() ? null : process.views().keys().lastRevision();
         if (changed != null) {
             for (ConfigView.KeyChange change : changed.changes()) {
-                if (!change.after().present()) {
-                    onAbsent(change.key());
-                }
+                onVersion(change.key(), change.after());
             }
         }
     }
@@ -115,11 +114,10 @@ final class Registrations implements StateListener {
         }
     }
 
-    private void onAbsent(String key) {
+    private void onVersion(String key, Version version) {
         Key latest = latestOf(key);
         if (latest != null) {
-            latest.missing = true;
-            latest.write();
+            latest.observe(version);
         }
     }
 
@@ -154,6 +152,11 @@ final class Registrations implements StateListener {
         /** Whether a transaction may have written the key. Its version then has no registration's id. */
         private boolean unmarked;
 
+        /** The revision of the last successful write. */
+        private long writtenAt;
+        /** A later, permanent version, whose value this registration takes over. */
+        private @Nullable Version foreign;
+
         private boolean proposed;
         private boolean writing;
         private boolean inFlight;
@@ -166,9 +169,22 @@ final class Registrations implements StateListener {
             this.value = value;
         }
 
-        /** Writes the key, unless the current session has written its value and the key has not been absent since. */
+        void observe(Version version) {
+            if (!version.present()) {
+                missing = true;
+                write();
+            } else if (version.session() != 0) {
+                foreign = null;
+            } else if (version.revision() > writtenAt) {
+                foreign = version;
+                write();
+            }
+        }
+
+        /** Writes the key, unless the current session has written its value and the key has not been absent or permanent since. */
         void write() {
-            boolean current = isWritten() && writtenIn == process.session().id() && !changed && !missing;
+            boolean current =
+                    isWritten() && writtenIn == process.session().id() && !changed && !missing && foreign == null;
             if (!writing && !current && keys.contains(this)) {
                 writing = true;
                 SessionTask.run(process, this::propose, this::retry);
@@ -185,11 +201,19 @@ final class Registrations implements StateListener {
                 return true;
             }
             proposed = true;
-            boolean onlyIfAbsent = writtenIn == session && !changed;
-            unmarked |= onlyIfAbsent;
-            ConfigCommand command = onlyIfAbsent
+            boolean carriesChange = changed;
+            Version adopted = isWritten() && !changed ? foreign : null;
+            if (adopted != null) {
+                value = adopted.value();
+            }
+            boolean conditional = adopted != null || (writtenIn == session && !changed);
+            unmarked |= conditional;
+            ConfigCommand command = conditional
                     ? new ConfigCommand.Commit(
-                            session, List.of(new Operation.IfRevision(key, 0), new Operation.Put(key, value, true)))
+                            session,
+                            List.of(
+                                    new Operation.IfRevision(key, adopted == null ? 0 : adopted.revision()),
+                                    new Operation.Put(key, value, true)))
                     : new ConfigCommand.Register(session, id, key, value);
             SharedResult<Long> updates = updated;
             inFlight = process.tryPropose(Records.encode(command), (result, failure) -> {
@@ -198,6 +222,7 @@ final class Registrations implements StateListener {
                     onWritten(session, revision, updates);
                 } else if (result instanceof Boolean) {
                     writing = false; // Another writer has the key.
+                    forgetForeignUpTo(adopted == null ? 0 : adopted.revision());
                     write();
                 } else if (endedBecause != null) {
                     registered.fail(endedBecause);
@@ -205,7 +230,7 @@ final class Registrations implements StateListener {
                 } else {
                     Throwable cause =
                             result instanceof Refusal refusal ? refusal.toException() : Objects.requireNonNull(failure);
-                    changed |= !onlyIfAbsent;
+                    changed |= carriesChange;
                     missing = true;
                     failUpdates(updates, stillTrying(cause));
                     retry(cause);
@@ -214,7 +239,7 @@ final class Registrations implements StateListener {
             if (inFlight) {
                 updated = null;
                 changed = false;
-                missing = false;
+                missing &= adopted != null; // The key may have been deleted after that version.
             }
             return inFlight;
         }
@@ -223,6 +248,8 @@ final class Registrations implements StateListener {
             boolean first = !isWritten();
             writing = false;
             writtenIn = session;
+            writtenAt = revision;
+            forgetForeignUpTo(revision);
             warned = false;
             registered.complete(revision);
             if (updates != null) {
@@ -232,6 +259,12 @@ final class Registrations implements StateListener {
                 follow();
             }
             write(); // The session or the value may have changed meanwhile.
+        }
+
+        private void forgetForeignUpTo(long revision) {
+            if (foreign != null && foreign.revision() <= revision) {
+                foreign = null;
+            }
         }
 
         private Query.Versions query() {
@@ -251,10 +284,13 @@ final class Registrations implements StateListener {
 
         void checkPresence() {
             Answer answer = process.views().followed(query());
-            if (answer.refusal() == null
-                    && answer.all(View.KeyVersion.class)
-                            .noneMatch(each -> each.version().present())) {
-                onAbsent(key);
+            if (answer.refusal() == null) {
+                onVersion(
+                        key,
+                        answer.all(View.KeyVersion.class)
+                                .map(View.KeyVersion::version)
+                                .findFirst()
+                                .orElse(Version.ABSENT));
             }
         }
 
@@ -310,7 +346,7 @@ final class Registrations implements StateListener {
             }
             // An earlier registration of this process takes over what this one has not done.
             if (!process.isClosed() && (missing || inFlight || !isWritten())) {
-                onAbsent(key);
+                onVersion(key, Version.ABSENT);
             }
         }
 
