@@ -196,6 +196,18 @@ final class EmbeddedNode {
         var unused = hold.lost().thenRun(hold::close);
         zab.lock(name).forceRelease(hold.token()).join();
 
+        // An HTTP client's marker outlives its hold. The lock passes on at once only before version 8.
+        Hold lent = zab.lock(name + "-http").acquire().join();
+        zab.config()
+                .txn()
+                .ifHeld(lent)
+                .put(".locks/" + name + "-http", "500".getBytes(UTF_8))
+                .commit()
+                .join();
+        lent.release().join();
+        zab.lock(name + "-http").acquire().join().release().join();
+        zab.config().delete(".locks/" + name + "-http").join();
+
         zab.queue("failing", Codec.strings()).offer(name).join();
         zab.queue("failing", Codec.strings(), QueueOptions.defaults().maxAttempts(1))
                 .take(LONG, SHORT)

@@ -80,6 +80,9 @@ class HeldClusterUpgradeTest extends ProcessUpgrade {
             assertEqualState();
         }
 
+        // An observer of the last release would keep the newest version inactive.
+        replace(OBSERVER, CURRENT);
+        verifyStep();
         finishThrough(1);
     }
 

@@ -71,6 +71,15 @@ final class HeldNode {
 
     /** Passes a message through a queue of its own, under a lock. */
     private static boolean round(Zab zab, String name) {
+        // A hold leaves an HTTP client's marker behind, which delays the next hold only from version 8.
+        try (Hold lent = zab.lock(name).acquire().join()) {
+            zab.config()
+                    .txn()
+                    .ifHeld(lent)
+                    .put(".locks/" + name, "500".getBytes(UTF_8))
+                    .commit()
+                    .join();
+        }
         try (Hold hold = zab.lock(name).acquire().join()) {
             WorkQueue<String> queue = zab.queue(name + "-queue", Codec.strings());
             queue.offer(name).join();

@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
  * One HTTP client's request for a lock, and later its hold.
  *
  * <p>The client may rely on the lock for its ttl, counted from when it sent a request that the node answered with
- * "held". The node answers so only while its own {@link Hold} is valid. Two rules keep the next client out for that
+ * "held". The node answers so only while its own {@link Hold} is valid. Two rules keep the next holder out for that
  * long:
  *
  * <ol>
  *   <li>If the client goes silent, the node keeps the lock for 1.25 ttl. The factor allows for different clock rates.
- *   <li>If the node dies, closes or loses its session, the cluster frees the lock without regard to the client. So the
- *       node first stores the ttl in a <em>marker</em> key, and deletes it only in an orderly release. The next node to
- *       get the lock waits 1.25 ttl if it finds a marker. The leader deletes a marker after the same wait.
+ *   <li>If the node dies, closes or loses its session, the hold ends without regard to the client. So the
+ *       node first stores the ttl in a <em>marker</em> key, and deletes it only in an orderly release. The cluster
+ *       grants the lock to no one until the leader deletes the marker, 1.25 ttl after the hold. Before version 8 of the
+ *       recipes it grants at once, so a node that gets the lock and finds a marker waits that long itself.
  * </ol>
  */
 final class RemoteLock extends Handle {

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * holds, and a semaphore's number of permits does not matter here.
  */
 public interface Revocable {
-    /** Reads the current holds linearizably, lowest token first. */
+    /** Reads the current holds linearizably, lowest token first. They include the ended hold of an HTTP client that may still rely on it. */
     CompletableFuture<List<Holder>> holders();
 
     /**
@@ -19,6 +19,7 @@ public interface Revocable {
      * <p>The hold is lost as soon as its node learns of the call. The resource passes on when the holder closes the hold,
      * or a second later. If that node does not answer, the cluster waits until its lease must have run out. So the next
      * hold is never valid together with this one. The holder's code may still be running, so check the token.
+     * The cluster does not wait for the ttl of an HTTP client's hold.
      *
      * @return completes with true when the hold has ended, or with false if no hold has this token. Fails like {@link
      *     ZabNode#propose}

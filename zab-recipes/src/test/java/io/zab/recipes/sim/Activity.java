@@ -4,6 +4,8 @@ package io.zab.recipes.sim;
 enum Activity {
     GRANTS,
     LOST_HOLDS,
+    /** Records after which a lock waited for the marker of an ended hold. */
+    LINGERING_HOLDS,
     REFUTATIONS,
     /** Renewals that completed before a linearizable read could have. */
     OVERTAKING_RENEWALS,

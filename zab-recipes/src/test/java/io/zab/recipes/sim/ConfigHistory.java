@@ -20,7 +20,9 @@ final class ConfigHistory {
     record Row(long value, long revision, int author, boolean ephemeral) {
         static Row of(Entry entry) {
             return new Row(
-                    ByteBuffer.wrap(entry.value()).getLong(),
+                    entry.key().equals(LockWorkload.MARKER)
+                            ? -entry.revision()
+                            : ByteBuffer.wrap(entry.value()).getLong(),
                     entry.revision(),
                     entry.author().value(),
                     entry.isEphemeral());
@@ -36,6 +38,7 @@ final class ConfigHistory {
 
     ConfigHistory(RecipeRun run) {
         this.run = run;
+        track(LockWorkload.MARKER);
     }
 
     static Map<String, Row> rows(List<Entry> entries) {
@@ -68,7 +71,7 @@ final class ConfigHistory {
                 "key %s outlives its session",
                 key));
         before.forEach((key, row) -> {
-            if (entry.isFor(LogEntry.TICK) && !store.containsKey(key)) {
+            if (entry.isFor(LogEntry.TICK) && !store.containsKey(key) && !key.equals(LockWorkload.MARKER)) {
                 run.count(Activity.EPHEMERAL_DELETIONS);
                 run.check(
                         row.ephemeral() && open.get(sessions.get(row.revision())) == null,

@@ -6,6 +6,7 @@ import io.zab.recipes.Hold;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.command.Acquire;
 import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.process.SessionHold;
@@ -13,6 +14,7 @@ import io.zab.recipes.internal.state.lock.LockState;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedSemaphore;
 import io.zab.recipes.lock.Revocable;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +33,8 @@ final class LockWorkload implements RecipeWorkload {
     private static final Codec<LockCommand> EXTENSION = Codec.records(LockCommand.class);
     private static final int EXTENSION_PART = 18;
     private static final int PERMITS = 3;
+
+    static final String MARKER = ".locks/lock";
 
     private record Resource(String name, int capacity) {}
 
@@ -58,6 +62,9 @@ final class LockWorkload implements RecipeWorkload {
     private final Set<Long> tokensToRevoke = new HashSet<>();
     /** What the listener of each node received last. */
     private final Map<SimNode, Optional<LeaderInfo>> leaders = new LinkedHashMap<>();
+
+    /** By token: until when an HTTP client may rely on a hold of {@link #LOCK}. */
+    private final Map<Long, Long> reliedOnUntil = new HashMap<>();
 
     LockWorkload(RecipeRun run) {
         this.run = run;
@@ -193,6 +200,17 @@ final class LockWorkload implements RecipeWorkload {
                     highest);
         }
         highestToken.merge(resource, hold.token(), Math::max);
+        if (resource.equals(LOCK)) {
+            reliedOnUntil.forEach((token, until) -> run.check(
+                    run.now() >= until || tokensToRevoke.contains(token) || !run.clocksAreSound(),
+                    "ClientHasStopped",
+                    "%s was granted while the client of token %d may rely on the lock",
+                    granted,
+                    token));
+            if (run.oneIn(4)) {
+                lendToClient(granted);
+            }
+        }
 
         boolean closesOnLoss = run.oneIn(2);
         run.observe(
@@ -212,6 +230,29 @@ final class LockWorkload implements RecipeWorkload {
                 () -> {
                     run.expect(node, hold.release(), released -> {});
                     run.check(!hold.isValid(), "ReleasedIsInvalid", "%s is valid after its release", granted);
+                });
+    }
+
+    /** Writes a marker as a server does, and never deletes it, as if that server failed. */
+    private void lendToClient(Held granted) {
+        long ttlMillis = run.random.nextLong(100, 2000);
+        boolean guaranteed = run.reference().state().has(Feature.LINGERING_HOLDS);
+        byte[] ttl = Long.toString(ttlMillis).getBytes(StandardCharsets.UTF_8);
+        run.expect(
+                granted.node(),
+                granted.node()
+                        .zab()
+                        .config()
+                        .txn()
+                        .ifHeld(granted.hold())
+                        .put(MARKER, ttl)
+                        .commit(),
+                result -> {
+                    if (guaranteed && result.succeeded() && granted.isValid()) {
+                        reliedOnUntil.put(
+                                granted.hold().token(),
+                                run.now() + Duration.ofMillis(ttlMillis).toNanos());
+                    }
                 });
     }
 
@@ -256,7 +297,12 @@ final class LockWorkload implements RecipeWorkload {
 
     /** No grant overtakes an eligible waiter, and the first such waiter is granted as soon as it fits. */
     private void checkQueue(Resource resource, long zxid) {
-        long used = 0;
+        boolean lingers =
+                run.reference().node.parts().locks().lingering().rows().get(resource.name()) != null;
+        if (lingers) {
+            run.count(Activity.LINGERING_HOLDS);
+        }
+        long used = lingers ? 1 : 0;
         LockState.Request firstWaiter = null;
         for (Map.Entry<ClaimId, LockState.Request> each : requests.entrySet()) {
             LockState.Request request = each.getValue();

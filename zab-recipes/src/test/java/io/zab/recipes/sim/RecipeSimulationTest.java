@@ -67,7 +67,8 @@ class RecipeSimulationTest {
     @Tag("long")
     void replicasAgreeAcrossMountVersionsWithObserversAndRestores() throws InterruptedException {
         assertPasses("--upgrade", "--membership", "--seeds=1..15", "--leases=6");
-        assertExercised(Activity.RESTORES, Activity.CATCH_UPS, Activity.GRANTS, Activity.ACKS);
+        assertExercised(
+                Activity.RESTORES, Activity.CATCH_UPS, Activity.GRANTS, Activity.ACKS, Activity.LINGERING_HOLDS);
     }
 
     @Test

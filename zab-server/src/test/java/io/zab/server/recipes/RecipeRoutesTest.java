@@ -106,17 +106,25 @@ class RecipeRoutesTest {
     @Test
     void nextClientWaitsForTheTtlOfAClientWhoseNodeHasClosed() throws Exception {
         try (ServedCluster own = new ServedCluster(3)) {
-            Object holder = own.send(1, "POST /locks/long?ttl=600000").json().get("request");
+            Map<String, ?> held = own.send(1, "POST /locks/long?ttl=600000").json();
+            Object holder = held.get("request");
             long sent = System.nanoTime();
             assertThat(own.send(1, "POST /locks/short?ttl=500").status()).isEqualTo(200);
 
             own.nodes().stop(1);
 
             assertThat(own.send(1, "PUT /locks/long/" + holder).status()).isEqualTo(410);
-            assertThat(own.send(2, "POST /locks/long?wait=200000&timeout=50000").error())
-                    .contains("may use it for another 750000 ms");
+            assertThat(own.send(2, "POST /locks/long?wait=100&timeout=50000").status())
+                    .isEqualTo(409);
             assertThat(own.send(2, "POST /locks/short").status()).isEqualTo(200);
             assertThat(Duration.ofNanos(System.nanoTime() - sent)).isGreaterThan(Duration.ofMillis(500));
+
+            assertThat(own.send(2, "GET /holds/long").json().toString()).contains("token=" + held.get("token"));
+            assertThat(own.send(2, "GET /console/holds").json().toString()).contains("token=" + held.get("token"));
+            assertThat(own.send(2, "DELETE /holds/long/" + held.get("token")).json())
+                    .containsEntry("released", true);
+            assertThat(own.send(2, "POST /locks/long?wait=50000&timeout=50000").status())
+                    .isEqualTo(200);
 
             own.nodes().kill(3);
             Answer withoutQuorum = own.send(2, "POST /queues/q?timeout=50", "m");

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Deletes the {@linkplain LockKey keys of expired locks}, on the leader. A marker stays for 1.25 ttl after the hold that
- * wrote it has ended, which is as long as the next HTTP client would wait. Each deletion names the revision that expired.
+ * wrote it has ended, and keeps its lock taken meanwhile. Each deletion names the revision that expired.
  *
  * <p>It waits for mount version 4, because an older ShedLock provider skips a run if an expired key vanishes under it.
  */
@@ -103,7 +103,7 @@ public final class LockKeySweeper implements StateListener {
     private boolean hasExpired(String key, Version version) {
         LockKey kind = Objects.requireNonNull(LockKey.of(key));
         Duration lifetime = kind.lifetime(version.value());
-        if (lifetime == null || (kind == LockKey.MARKER && isHeldByWriter(kind.lockName(key), version))) {
+        if (lifetime == null || (kind == LockKey.MARKER && locks.isHeldSince(kind.lockName(key), version.revision()))) {
             return false;
         }
         Duration age = Duration.ofMillis(node.state().leaderTimeMillis() - version.timeMillis());
@@ -117,10 +117,6 @@ public final class LockKeySweeper implements StateListener {
                 new Observation(version.revision(), now),
                 (old, next) -> old.revision == next.revision ? old : next);
         return Duration.ofNanos((now - first.nanos) / 5 * 4).compareTo(lifetime) > 0;
-    }
-
-    private boolean isHeldByWriter(String lock, Version marker) {
-        return locks.holders(lock).stream().anyMatch(holder -> holder.token() < marker.revision());
     }
 
     /** A later round repeats a batch that fails. */

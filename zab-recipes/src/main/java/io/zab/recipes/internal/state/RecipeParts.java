@@ -23,11 +23,12 @@ public record RecipeParts(
     public static RecipeParts create(QueueState.Listener listener) {
         ReplicatedState state = new ReplicatedState();
         state.add(new BarrierState(state));
+        ConfigState config = state.add(new ConfigState(state));
         return new RecipeParts(
                 state,
-                state.add(new LockState(state)),
+                state.add(new LockState(state, config)),
                 state.add(new QueueState(state, listener)),
-                state.add(new ConfigState(state)),
+                config,
                 state.add(new WorkState(state)),
                 state.add(new CounterState(state)),
                 state.add(new LatchState(state)),

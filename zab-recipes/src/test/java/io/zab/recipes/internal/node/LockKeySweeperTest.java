@@ -34,7 +34,7 @@ class LockKeySweeperTest {
 
         cluster.leaderTime = cluster.leaderTime.plusSeconds(3600);
         hold.close();
-        cluster.await(cluster.zab(3).lock("mail:a").acquire());
+        cluster.run();
         assertThat(keysAfter(24)).hasSize(1);
         assertThat(keysAfter(4)).isEmpty();
     }

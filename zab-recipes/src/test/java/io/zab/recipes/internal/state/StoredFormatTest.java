@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * takes ahead, and half of its runs upgrade from version 4 midway. Version 6 evicts traces under a budget, a quota
  * and a heap limit, and fails messages that were purged while they were ahead. Half of its runs upgrade from version 5
  * midway. Version 7 has consumers that take and acknowledge in batches, with a failed handler and a crash.
+ * Version 8 has lingering holds that are swept, released by force or left, and one run upgrades from version 7 midway.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {
@@ -45,7 +46,7 @@ class StoredFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000", "4, 1000", "5, 1000", "6, 1000", "7, 1000"})
+    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000", "4, 1000", "5, 1000", "6, 1000", "7, 1000", "8, 1000"})
     void storedLogsReplayToTheirStoredSnapshots(String version, long millisPerRecord) throws IOException {
         try (DataInputStream in = new DataInputStream(
                 new GZIPInputStream(getClass().getResourceAsStream("/mount-version-" + version + ".gz")))) {

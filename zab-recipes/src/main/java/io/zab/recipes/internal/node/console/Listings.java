@@ -11,8 +11,10 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeProcess;
+import io.zab.recipes.internal.state.lock.LingeringHolds;
 import io.zab.recipes.internal.state.lock.LockState;
 import io.zab.recipes.job.JobStatus;
 import java.nio.charset.StandardCharsets;
@@ -248,12 +250,40 @@ public final class Listings {
         stream(requests)
                 .filter(row -> row.value().token() == 0)
                 .forEach(row -> waiters.merge(row.value().name(), 1, Integer::sum));
-        return stream(requests)
+        Stream<Row> lingering = stream(process.callLocked(node.parts().locks().lingering()::rows))
+                .map(row -> new Row(
+                        sortable(row.value().token()) + row.key(),
+                        row.key(),
+                        () -> lingeringHold(row.key(), row.value(), waiters.getOrDefault(row.key(), 0))));
+        Stream<Row> held = stream(requests)
                 .filter(row -> row.value().token() != 0)
                 .map(row -> new Row(
                         sortable(row.value().token()) + sortable(row.value().order()),
                         row.value().name(),
                         () -> hold(row.key(), waiters.getOrDefault(row.value().name(), 0))));
+        return Stream.concat(lingering, held);
+    }
+
+    /** The session of such a hold may have ended, so its application and host are unknown. */
+    private static Map<String, @Nullable Object> lingeringHold(String name, LingeringHolds.Row hold, int waiters) {
+        Map<String, @Nullable Object> row = object(
+                "name",
+                name,
+                "kind",
+                "LOCK",
+                "node",
+                Peers.label(hold.peer()).value(),
+                "application",
+                "",
+                "host",
+                null,
+                "since",
+                Row.time(hold.grantedAt()),
+                "waiters",
+                waiters,
+                "revoked",
+                false);
+        return withLarge(row, "token", hold.token());
     }
 
     private @Nullable Map<String, @Nullable Object> hold(ClaimId claim, int waiters) {

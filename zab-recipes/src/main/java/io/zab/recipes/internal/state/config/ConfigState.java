@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +51,22 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
     /** The permanent keys that are a {@link LockKey}. */
     public final TreeSet<String> lockKeys = new TreeSet<>();
 
+    private Consumer<String> markerListener = lock -> {};
     private long reservedBytes;
     private @Nullable Revision lastRevision;
 
     public ConfigState(ReplicatedState state) {
         super(state, ConfigCommand.class);
+    }
+
+    /** Sets the listener that gets a lock's name at the end of a record that has changed its marker. */
+    public void onMarkerChanged(Consumer<String> listener) {
+        markerListener = listener;
+    }
+
+    /** Deletes a key that is present, as a part of the current record. */
+    public void delete(String key) {
+        writes.put(key, Version.deletion(state.zxid()));
     }
 
     public ConfigView view() {
@@ -242,6 +254,9 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
             keys.put(key, history);
             indexReserved(key, earlier, history);
             moveOwnership(key, before.session(), after.session());
+            if (LockKey.isMarker(key)) {
+                markerListener.accept(LockKey.MARKER.lockName(key));
+            }
             changes.add(new KeyChange(key, before, after));
             charge += Charges.ofRow(key) + before.charge() + (after.present() ? after.charge() : history.charge(key));
         }

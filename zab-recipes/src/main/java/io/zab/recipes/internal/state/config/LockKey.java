@@ -44,6 +44,14 @@ public enum LockKey {
         return length == 0 ? 0 : length + 1;
     }
 
+    static boolean isMarker(String key) {
+        return key.startsWith(MARKER.prefix);
+    }
+
+    public static String markerOf(String lock) {
+        return MARKER.prefix + lock;
+    }
+
     /** Returns the lock that a marker belongs to. */
     public String lockName(String key) {
         return key.substring(prefix.length());

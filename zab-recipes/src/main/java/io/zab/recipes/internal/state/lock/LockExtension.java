@@ -75,7 +75,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
                 state.markChanged(claim);
             }
         }
-        return !holders.isEmpty();
+        return !holders.isEmpty() || locks.lingering().revoke(revoke.name(), revoke.token());
     }
 
     /** Returns how long the cluster waits for the node of a revoked hold. */

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.Acquire;
@@ -16,6 +17,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import io.zab.recipes.internal.state.WaitList;
+import io.zab.recipes.internal.state.config.ConfigState;
 import io.zab.recipes.lock.Holder;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -60,7 +62,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
             new RequestCodec(),
             (claim, request) -> 2 * Charges.ofRow(request.name()),
             (claim, row) -> row.name());
-    private final List<Table<?, ?>> tables = List.of(requests);
+    private final LingeringHolds lingering;
     private final Map<String, Resource> resources = new HashMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changed = new LinkedHashSet<>();
@@ -69,10 +71,26 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     private Set<String> lastNewHolders = Set.of();
     private final LockExtension extension;
 
-    public LockState(ReplicatedState state) {
+    public LockState(ReplicatedState state, ConfigState config) {
         super(state, Acquire.class);
         state.reserveFor(requests);
         extension = new LockExtension(state, this);
+        lingering = new LingeringHolds(state, config);
+        // The configuration store finishes a record after this part, so the grant cannot wait for finishRecord.
+        config.onMarkerChanged(name -> {
+            if (lingering.onMarkerChanged(name)) {
+                grant(name);
+            }
+        });
+    }
+
+    public LingeringHolds lingering() {
+        return lingering;
+    }
+
+    /** Returns whether a request has held the lock since before this zxid. */
+    public boolean isHeldSince(String name, long zxid) {
+        return holdingClaims(name).anyMatch(claim -> requests.require(claim).token() < zxid);
     }
 
     public @Nullable Request request(ClaimId claim) {
@@ -114,6 +132,10 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     }
 
     public List<Holder> holders(String name) {
+        LingeringHolds.Row last = lingering.of(name);
+        if (last != null) {
+            return List.of(new Holder(Peers.label(last.peer()), last.token(), 1, true, false));
+        }
         return holdingClaims(name)
                 .map(claim -> {
                     Request request = requests.require(claim);
@@ -198,8 +220,9 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
 
     private boolean isAvailable(Acquire acquire) {
         Resource resource = resources.get(acquire.name());
-        return resource == null
-                || (resource.used + acquire.weight() <= resource.capacity && resource.waiters.next() == null);
+        return lingering.of(acquire.name()) == null
+                && (resource == null
+                        || (resource.used + acquire.weight() <= resource.capacity && resource.waiters.next() == null));
     }
 
     @Override
@@ -215,7 +238,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
 
     private void grant(String name) {
         Resource resource = resources.get(name);
-        if (resource == null) {
+        if (resource == null || lingering.of(name) != null) {
             return;
         }
         for (ClaimId claim = resource.waiters.next(); claim != null; claim = resource.waiters.next()) {
@@ -260,6 +283,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
         if (resource.holders.remove(claim)) {
             resource.used -= request.weight();
             newHolders.add(request.name());
+            lingering.onHoldEnded(request, extension.isRevoked(request));
         } else {
             resource.waiters.remove(request.order());
         }
@@ -295,12 +319,20 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     @Override
     public @Nullable Kind kindOf(String name) {
         Resource resource = resources.get(name);
-        return resource == null ? null : resource.kind;
+        if (resource == null) {
+            return lingering.of(name) == null ? null : Kind.LOCK;
+        }
+        return resource.kind;
     }
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(requests, lingering.table);
+    }
+
+    @Override
+    protected List<Table<?, ?>> chargedTables() {
+        return List.of(requests);
     }
 
     @Override

@@ -1,0 +1,78 @@
+package io.zab.recipes.internal.state.lock;
+
+import io.zab.Codec;
+import io.zab.collect.PersistentMap;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.config.Version;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.state.config.ConfigState;
+import io.zab.recipes.internal.state.config.LockKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The holds that have ended while their HTTP client may still rely on them, by lock. Such a hold has left its
+ * {@linkplain LockKey#MARKER marker} behind, and keeps the lock taken until the marker is gone. A forced release deletes
+ * the marker. Mount version 8 adds this rule.
+ */
+public final class LingeringHolds {
+    /** @param peer the proposer that had the hold */
+    public record Row(int peer, long token, long grantedAt) {}
+
+    /** A row needs no charge, because its marker has one. */
+    final Table<String, Row> table = new Table<>(Codec.strings(), Codec.records(Row.class), (name, row) -> 0)
+            .since(Feature.LINGERING_HOLDS.version());
+
+    private final ReplicatedState state;
+    private final ConfigState config;
+
+    LingeringHolds(ReplicatedState state, ConfigState config) {
+        this.state = state;
+        this.config = config;
+    }
+
+    /** Returns all rows. Later changes do not affect the result. */
+    public PersistentMap<String, Row> rows() {
+        return table.rows();
+    }
+
+    @Nullable
+    Row of(String name) {
+        return table.get(name);
+    }
+
+    void onHoldEnded(LockState.Request hold, boolean revoked) {
+        Version marker = hold.kind() == Kind.LOCK && state.has(Feature.LINGERING_HOLDS) ? marker(hold.name()) : null;
+        if (marker == null || marker.revision() < hold.token()) {
+            return;
+        }
+        if (revoked) {
+            config.delete(LockKey.markerOf(hold.name()));
+        } else {
+            table.put(hold.name(), new Row(marker.author(), hold.token(), hold.grantedAt()));
+        }
+    }
+
+    /** Returns whether a lingering hold has this token. It ends with the current record. */
+    boolean revoke(String name, long token) {
+        Row row = of(name);
+        if (row == null || row.token() != token) {
+            return false;
+        }
+        config.delete(LockKey.markerOf(name));
+        return true;
+    }
+
+    /** Returns whether the change of the lock's marker has ended a hold. */
+    boolean onMarkerChanged(String name) {
+        return marker(name) == null && table.remove(name) != null;
+    }
+
+    /** Returns only a marker that the leader will delete, so that no other key can block a lock for good. */
+    private @Nullable Version marker(String name) {
+        String key = LockKey.markerOf(name);
+        Version version = config.current(key);
+        return config.lockKeys.contains(key) && LockKey.MARKER.lifetime(version.value()) != null ? version : null;
+    }
+}

@@ -1,0 +1,187 @@
+package io.zab.recipes.lock;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.ScriptedCluster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Node 2 holds a lock for an HTTP client with a ttl of 20 s, and writes its marker as the lock routes do. */
+class LingeringHoldTest {
+    private static final String MARKER = ".locks/a";
+    private static final Duration PAST_EXPIRY = ScriptedCluster.LEASE.multipliedBy(2);
+
+    private ScriptedCluster cluster = new ScriptedCluster();
+
+    private FencedLock lock() {
+        return cluster.zab(3).lock("a");
+    }
+
+    private Hold holdWithMarker(String ttl) {
+        Hold hold = cluster.await(cluster.zab(2).lock("a").acquire());
+        cluster.await(cluster.zab(2)
+                .config()
+                .txn()
+                .ifHeld(hold)
+                .put(MARKER, ttl.getBytes(UTF_8))
+                .commit());
+        return hold;
+    }
+
+    private Hold abandonedHold() {
+        Hold hold = holdWithMarker("20000");
+        cluster.await(hold.release());
+        return hold;
+    }
+
+    private void assertGrantedAfterTheTtlAndAQuarter(CompletableFuture<Hold> waiter) {
+        cluster.advance(Duration.ofSeconds(25));
+        assertThat(waiter).isNotDone();
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(waiter).isCompleted();
+    }
+
+    private void assertGrantedAtOnce(CompletableFuture<Hold> waiter) {
+        assertThat(cluster.advanceUntil(waiter)).isLessThan(Duration.ofSeconds(1));
+        assertThat(waiter).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waiterGetsTheLockOnlyAfterTheClientOfAClosedServerMustHaveStopped(boolean client) {
+        Hold hold = holdWithMarker("20000");
+        var waiter = (client ? cluster.connect(3, "any").zab.lock("a") : lock()).acquire();
+        cluster.run();
+
+        cluster.await(hold.release());
+
+        assertGrantedAfterTheTtlAndAQuarter(waiter);
+    }
+
+    @Test
+    void waiterGetsTheLockOnlyAfterTheClientOfAKilledServerMustHaveStopped() {
+        holdWithMarker("20000");
+        var waiter = lock().acquire();
+
+        cluster.node(2).connected = false;
+        cluster.advance(Duration.ofSeconds(27));
+        assertThat(waiter).isNotDone();
+        cluster.advance(PAST_EXPIRY);
+        assertThat(waiter).isCompleted();
+    }
+
+    @Test
+    void lingeringHoldIsListedAndFailsAnAttempt() {
+        Hold hold = abandonedHold();
+
+        assertThat(cluster.await(lock().tryAcquire(Duration.ZERO))).isEmpty();
+        assertThat(cluster.await(lock().holders()))
+                .containsExactly(new Holder(cluster.peer(2), hold.token(), 1, true, false));
+    }
+
+    @Test
+    void lingeringHoldKeepsItsName() {
+        abandonedHold();
+
+        assertThatThrownBy(() -> cluster.await(cluster.zab(3).semaphore("a", 2).acquire(1)))
+                .hasCauseInstanceOf(NameConflictException.class);
+    }
+
+    @Test
+    void lingeringHoldSurvivesASnapshot() throws Exception {
+        abandonedHold();
+        cluster.restart(3);
+        cluster.node(3).catchUpBySnapshot();
+
+        assertGrantedAfterTheTtlAndAQuarter(lock().acquire());
+        assertThat(cluster.node(3).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+
+    @Test
+    void forcedReleaseWithItsTokenEndsALingeringHoldAndItsMarker() {
+        Hold hold = abandonedHold();
+        var waiter = lock().acquire();
+
+        assertThat(cluster.await(lock().forceRelease(hold.token() - 1))).isFalse();
+        assertThat(waiter).isNotDone();
+        assertThat(cluster.await(lock().forceRelease(hold.token()))).isTrue();
+
+        assertGrantedAtOnce(waiter);
+        assertThat(cluster.await(cluster.zab(3).config().get(MARKER))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void holdThatIsReleasedByForceDoesNotLinger(boolean connected) {
+        Hold hold = holdWithMarker("20000");
+        var waiter = lock().acquire();
+        cluster.node(2).connected = connected;
+
+        cluster.await(lock().forceRelease(hold.token()));
+
+        assertGrantedAtOnce(waiter);
+        assertThat(cluster.await(cluster.zab(3).config().get(MARKER))).isEmpty();
+    }
+
+    @Test
+    void orderlyReleaseDelaysNoWaiter() {
+        Hold hold = holdWithMarker("20000");
+        var waiter = lock().acquire();
+
+        cluster.await(cluster.zab(2).config().txn().ifHeld(hold).delete(MARKER).commit());
+        assertThat(waiter).isNotDone();
+        hold.close();
+
+        assertGrantedAtOnce(waiter);
+    }
+
+    @Test
+    void keyThatNoServerHasWrittenDelaysNoWaiter() {
+        holdWithMarker("text").close();
+
+        assertGrantedAtOnce(lock().acquire());
+    }
+
+    @Test
+    void markerThatIsOverwrittenWithOtherDataFreesTheLock() {
+        abandonedHold();
+        var waiter = lock().acquire();
+
+        cluster.await(cluster.zab(1).config().put(MARKER, "text".getBytes(UTF_8)));
+
+        assertGrantedAtOnce(waiter);
+    }
+
+    @Test
+    void version7GrantsAtOnceAndItsLeftoverMarkerDelaysNoLaterHold() {
+        cluster = ScriptedCluster.atVersion(7);
+        abandonedHold();
+        var first = lock().acquire();
+        assertGrantedAtOnce(first);
+
+        cluster.completeUpgrade();
+        cluster.advance(Duration.ofSeconds(2));
+        first.join().close();
+
+        assertGrantedAtOnce(lock().acquire());
+    }
+
+    @Test
+    void holdFromBeforeTheUpgradeLingers() {
+        cluster = ScriptedCluster.atVersion(7);
+        Hold hold = holdWithMarker("20000");
+        cluster.completeUpgrade();
+        cluster.advance(Duration.ofSeconds(2));
+
+        cluster.await(hold.release());
+
+        assertGrantedAfterTheTtlAndAQuarter(lock().acquire());
+    }
+}
