@@ -37,6 +37,10 @@ spec:
               value: /data/zab
             - name: ZAB_TLS_SHAREDKEY
               value: /keys/zab.key
+            - name: ZAB_HTTP_ADDRESS
+              value: 127.0.0.1:8081
+            - name: ZAB_HTTP_TOKENS
+              value: /keys/tokens
             - name: JAVA_TOOL_OPTIONS
               value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
           resources:

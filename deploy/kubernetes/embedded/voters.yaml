@@ -70,6 +70,10 @@ spec:
               value: /keys/zab.key
             - name: ZAB_TRANSPORT_BINDHOST
               value: 0.0.0.0
+            - name: ZAB_HTTP_ADDRESS
+              value: 127.0.0.1:8081
+            - name: ZAB_HTTP_TOKENS
+              value: /keys/tokens
             - name: JAVA_TOOL_OPTIONS
               value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
           resources:

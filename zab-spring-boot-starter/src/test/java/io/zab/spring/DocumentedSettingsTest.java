@@ -81,7 +81,8 @@ class DocumentedSettingsTest {
 
         assertThat(Path.of("src/test/consumer/billing/src/main/resources/application.yaml"))
                 .content(UTF_8)
-                .contains(examples.subList(3, examples.size()));
+                .contains(examples.subList(3, examples.size()))
+                .contains(matches(YAML, page("reference/spring-boot.md")));
     }
 
     @Test
@@ -139,6 +140,7 @@ class DocumentedSettingsTest {
             assertThat(properties.transport().bindHost()).isEqualTo("0.0.0.0");
             assertThat(properties.dataDir()).startsWith(at(container, "volumeMounts.0.mountPath") + "/");
             assertThat(properties.tls().sharedKey()).startsWith(at(container, "volumeMounts.1.mountPath") + "/");
+            assertThat(properties.http().tokens()).startsWith(at(container, "volumeMounts.1.mountPath") + "/");
         }
     }
 
@@ -178,6 +180,7 @@ class DocumentedSettingsTest {
         assertThat(properties.peers()).isEqualTo(voters.peers());
         assertThat(properties.dataDir()).startsWith(at(container, "volumeMounts.0.mountPath") + "/");
         assertThat(properties.tls()).isEqualTo(voters.tls());
+        assertThat(properties.http()).isEqualTo(voters.http());
         assertThat(at(container, "volumeMounts")).isEqualTo(at(voter, "spec.containers.0.volumeMounts"));
         assertThat(at(deployment, "template.spec.volumes.0")).isEqualTo(at(voter, "spec.volumes.0"));
         assertThat(at(deployment, "template.spec.volumes.1.name")).isEqualTo(at(container, "volumeMounts.0.name"));

@@ -82,18 +82,16 @@ class GrowthTest extends ProductionPage {
         endStep("the new machine");
 
         editSettings("ZAB_PEERS=.*", block("ZAB_PEERS=").strip());
-        start(4);
-        start(5);
+        startReady(4, 5);
         nodes = 5;
-        restart(1, 2, 3);
-        awaitFiveVoters();
+        addVoters("4,5");
         assertEachNodeHas(Set.copyOf(acknowledged));
         endStep("the new voters");
 
         Set<String> backedUp = takeBackup();
         loseAllDisksAndRestore();
         startReady(1, 2, 3, 4, 5);
-        awaitFiveVoters();
+        addVoters("2,3,4,5");
         assertEachNodeHas(backedUp);
         endStep("the restore");
         stopWriters(steady);
@@ -139,15 +137,6 @@ class GrowthTest extends ProductionPage {
             stop(id);
             startReady(id);
         }
-    }
-
-    private void awaitFiveVoters() throws Exception {
-        await(
-                "five voters",
-                () -> send(1, "GET", "/metrics")
-                        .body()
-                        .lines()
-                        .anyMatch(line -> line.matches("zab_voters\\{.* 5\\.0")));
     }
 
     private void endStep(String step) throws Exception {

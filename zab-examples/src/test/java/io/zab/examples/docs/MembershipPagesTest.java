@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java examples in docs/operate/scale-out.md and change-voters.md. */
+/** The Java examples in docs/operate/scale-out.md, and the voter changes in docs/reference/operator-port.md. */
 @Timeout(240)
 @Tag("integration")
 class MembershipPagesTest {

@@ -32,7 +32,7 @@ abstract class ProductionPage {
     static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private final HttpClient http = HttpClient.newHttpClient();
-    /** Five for the nodes, five for HTTP, and one for a new machine. */
+    /** Five for the nodes, five for the seats, one for a new machine, and five for the operator. */
     List<Integer> ports;
 
     @TempDir
@@ -44,7 +44,7 @@ abstract class ProductionPage {
 
     @BeforeEach
     void prepare() throws Exception {
-        ports = FreePorts.find(11);
+        ports = FreePorts.find(16);
         processes = new SeatsProcesses(directory);
         classPath = processes.compile("classes", CLASS_PATH, source -> source, TUTORIAL, PAGE);
         Files.writeString(directory.resolve("seats.env"), block("# seats.env"));
@@ -81,8 +81,20 @@ abstract class ProductionPage {
                 .matcher(Files.readString(PAGE));
         assertThat(found.find()).as(start).isTrue();
         return Pattern.compile(":740(\\d)")
-                .matcher(found.group(1))
+                .matcher(found.group(1).replace("--server 8081", "--timeout 60000 --server " + operatorPort(1)))
                 .replaceAll(port -> ":" + ports.get(Integer.parseInt(port.group(1)) - 1));
+    }
+
+    private int operatorPort(int id) {
+        return ports.get(10 + id);
+    }
+
+    /** Repeats the page's voter change until it is complete, because a change of leader can fail it. */
+    void addVoters(String ids) throws Exception {
+        String command = block("zab members --add " + ids).strip();
+        await(
+                "the voters " + ids,
+                () -> run(command + " || true").matches("(?s).*is complete.*voters +1,2,3,4,5\\R.*"));
     }
 
     void editSettings(String pattern, String replacement) throws IOException {
@@ -94,6 +106,10 @@ abstract class ProductionPage {
         String zab = "zab() { \"" + JAVA + "\" -XX:TieredStopAtLevel=1 io.zab.server.Main \"$@\"; }\n";
         var builder = new ProcessBuilder("sh", "-ec", zab + script.replaceFirst("^zab\\(\\).*", ""));
         builder.environment().put("CLASSPATH", CLASS_PATH);
+        Path token = directory.resolve("operator.token");
+        if (Files.exists(token)) {
+            builder.environment().put("ZAB_API_TOKEN", Files.readString(token).strip());
+        }
         Process shell =
                 builder.directory(directory.toFile()).redirectErrorStream(true).start();
         String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
@@ -110,7 +126,8 @@ abstract class ProductionPage {
         String script = block("# node.sh")
                 .replace("exec java", launcher(id))
                 .replace("target/classes:target/dependency/*", classPath)
-                .replace("808$1", String.valueOf(ports.get(4 + id)));
+                .replace("808$1", String.valueOf(operatorPort(id)))
+                .replace("900$1", String.valueOf(ports.get(4 + id)));
         Files.writeString(directory.resolve("node" + id + ".sh"), script);
         var builder = new ProcessBuilder("sh", "node" + id + ".sh", String.valueOf(id))
                 .directory(directory.toFile())
@@ -136,7 +153,8 @@ abstract class ProductionPage {
     }
 
     HttpResponse<String> send(int id, String method, String path) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(4 + id) + path))
+        int port = path.matches("/|/metrics|/health/.*") ? operatorPort(id) : ports.get(4 + id);
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(DEADLINE);
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -24,6 +24,7 @@ class ProductionTest extends ProductionPage {
         assertThat(send(2, "PUT", "/seats/B1/kim").body()).isEqualTo("2\n");
         assertThat(send(3, "PUT", "/seats/B1/lee").statusCode()).isEqualTo(409);
         assertThat(send(3, "GET", "/metrics").body()).contains("zab_proposals_total", "zab_backup_age", "zab_tls_");
+        operate();
 
         stop(3);
         run("rm -r data/3");
@@ -78,6 +79,23 @@ class ProductionTest extends ProductionPage {
         assertThat(send(3, "GET", "/seats").body()).isEqualTo("{A1=ann}\n");
     }
 
+    private void operate() throws Exception {
+        assertThat(send(1, "GET", "/").body()).contains("<html");
+        String commands = block("zab status");
+        String pause = commands.lines()
+                .filter(line -> line.contains(" pause "))
+                .findFirst()
+                .orElseThrow();
+        String jobStatus = pause.replace(" pause ", " status ");
+        await("the job", () -> run(jobStatus + " || true").contains("\tfalse\t"));
+
+        assertThat(run(commands))
+                .containsPattern("(?m)^node 1 of cluster default: .*leader [123]")
+                .contains("voters     1,2,3", "wrote monday.backup");
+        assertThat(run(jobStatus)).contains("\ttrue\t");
+        assertThat(run("zab check-backup --from monday.backup")).contains("is intact");
+    }
+
     private void bookWithTheTutorial(String build) throws IOException {
         for (int id = 1; id <= 3; id++) {
             processes.start(build, id, peers);
@@ -88,8 +106,8 @@ class ProductionTest extends ProductionPage {
     }
 
     private void growAndRestore(String seats) throws Exception {
-        start(4);
-        start(5);
+        startReady(4, 5);
+        addVoters("4,5");
         for (int id = 1; id <= 3; id++) {
             awaitStatus(id, "/health/safe-to-restart");
             stop(id);
@@ -100,6 +118,7 @@ class ProductionTest extends ProductionPage {
 
         loseAllDisksAndRestore();
         startReady(1, 2, 3, 4, 5);
+        addVoters("2,3,4,5");
         assertTheLastThreeAreAQuorum(seats);
     }
 

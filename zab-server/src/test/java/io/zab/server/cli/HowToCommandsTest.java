@@ -53,6 +53,7 @@ class HowToCommandsTest {
                 servers.followPage("operate/scale-out.md");
                 servers.followPage("operate/troubleshoot.md");
                 servers.followPage("operate/console.md");
+                servers.followSection("reference/operator-port.md", "Nodes from the builder");
                 servers.followSection("operate/memory.md", "Clear a backlog");
                 servers.systemctl(4, "stop");
             }

@@ -103,9 +103,10 @@ class ValidatorsTest {
                 kubectl
                         + "label namespace default billing pod-security.kubernetes.io/enforce=restricted pod-security.kubernetes.io/warn=restricted");
 
-        assertThat(zab.sh(
-                        0, kubectl + "apply --dry-run=server --validate=strict --warnings-as-errors -R -f kubernetes"))
-                .contains("statefulset.apps/zab ", "statefulset.apps/billing ");
+        String apply = kubectl + "apply --dry-run=server --validate=strict --warnings-as-errors -R -f kubernetes";
+        Path sample = Path.of("../samples/plain/kubernetes.yaml").toAbsolutePath();
+        assertThat(zab.sh(0, apply + " -f '" + sample + "'"))
+                .contains("statefulset.apps/zab ", "statefulset.apps/billing ", "statefulset.apps/reports ");
     }
 
     /** Starts an API server and its etcd on loopback, and returns the start of a kubectl command for it. */
