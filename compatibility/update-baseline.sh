@@ -33,6 +33,7 @@ mkdir -p compatibility/api
 for jar in "$jars"/*.jar; do
   case ${jar##*/} in
     zab-server.jar | zab-examples.jar | zab-benchmarks.jar) ;; # programs, not libraries
+    zab-http.jar | zab-http-core.jar) ;; # no public API
     *) java -cp "$work/asm/*" compatibility/ApiStubs.java "$jar" "compatibility/api/${jar##*/}" ;;
   esac
 done
