@@ -20,8 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InternalPackagesTest {
     @Test
     void referenceListsExactlyThePackagesThatApplicationsCannotImport() throws IOException {
-        // The starter and the testkit are automatic modules, so only their names show what is internal.
-        Set<String> hidden = new TreeSet<>(Set.of("io.zab.spring.internal", "io.zab.testkit.internal"));
+        // zab-http, the starter and the testkit are automatic modules, so only their names show what is internal.
+        Set<String> hidden =
+                new TreeSet<>(Set.of("io.zab.http.internal", "io.zab.spring.internal", "io.zab.testkit.internal"));
         Set<String> exported = new TreeSet<>();
         for (ModuleDescriptor module : modules()) {
             hidden.addAll(module.packages());
