@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
+import org.springframework.util.FileSystemUtils;
 import org.xml.sax.InputSource;
 
 /** Installs zab into a temporary Maven repository, and builds samples and src/test/consumer against it. */
@@ -22,6 +23,7 @@ final class ConsumerProject {
             "zab-sqlite",
             "zab-testkit",
             "zab-micrometer",
+            "zab-http",
             "zab-spring-boot-starter");
 
     /** The version of Spring Modulith for each of the {@link #bootVersions}. */
@@ -126,9 +128,7 @@ final class ConsumerProject {
         for (Path module : list(ROOT)) {
             String name = module.getFileName().toString();
             if (Files.exists(module.resolve("pom.xml"))) {
-                for (String part : LIBRARIES.contains(name)
-                        ? List.of("pom.xml", "src/main", "target/classes")
-                        : List.of("pom.xml")) {
+                for (String part : partsOf(name)) {
                     copy(module.resolve(part), copy.resolve(name).resolve(part));
                 }
             }
@@ -140,8 +140,27 @@ final class ConsumerProject {
                 "-Dmaven.main.skip",
                 "-Dmaven.test.skip",
                 "-Djapicmp.skip",
-                "--projects=zab-bom," + String.join(",", LIBRARIES),
+                "--projects=zab-bom,zab-http-core," + String.join(",", LIBRARIES),
                 "install");
+        // It is not published, so no application may need it.
+        FileSystemUtils.deleteRecursively(repository.resolve(group).resolve("zab-http-core"));
+    }
+
+    private static List<String> partsOf(String module) {
+        if (module.equals("zab-http")) {
+            // The outer build compiles it after this module, and its classes come from zab-http-core.
+            return List.of("pom.xml", "src/main");
+        }
+        return LIBRARIES.contains(module) || module.equals("zab-http-core")
+                ? List.of("pom.xml", "src/main", "target/classes")
+                : List.of("pom.xml");
+    }
+
+    /** Builds one Spring Boot application of src/test/consumer, and returns its jar. */
+    Path buildApplication(String name, String boot) throws Exception {
+        Path target = target(copyApplication(name, boot));
+        ChildProcess.maven(target.getParent(), repository, "package");
+        return target.resolve("application.jar");
     }
 
     private void buildApplications() throws Exception {

@@ -118,7 +118,7 @@ class HostDependenciesTest {
                         + "</project>");
     }
 
-    private static String dependency(String group, String artifact, String version) {
+    static String dependency(String group, String artifact, String version) {
         return "<dependency>" + coordinates(group, artifact, version) + "</dependency>";
     }
 
