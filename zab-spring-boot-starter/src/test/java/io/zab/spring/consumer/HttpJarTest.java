@@ -46,7 +46,7 @@ class HttpJarTest {
     void everyClassAndResourceIsInTheInternalPackage() {
         assertThat(files.keySet())
                 .noneMatch(name -> name.endsWith(".java"))
-                .filteredOn(name -> !name.startsWith(INTERNAL) && !name.equals("io/zab/http/package-info.class"))
+                .filteredOn(name -> !name.startsWith(INTERNAL))
                 .allMatch(name -> name.matches("META-INF/(MANIFEST.MF|NOTICE|THIRD-PARTY.txt|([\\w-]+-)?LICENSE"
                         + "|services/io\\.zab\\..*|maven/.*/pom\\.(xml|properties))"));
     }
@@ -103,7 +103,7 @@ class HttpJarTest {
     @Test
     void sourcesJarHasThePortsSourcesAtThePathsOfItsClasses() throws IOException {
         assertThat(filesOf(project.installed("zab-http", "-sources.jar")).keySet())
-                .filteredOn(name -> name.endsWith(".java") && !name.endsWith("package-info.java"))
+                .filteredOn(name -> name.startsWith(INTERNAL) && name.matches(".*/\\w+\\.java"))
                 .isNotEmpty()
                 .allMatch(name -> files.containsKey(name.replace(".java", ".class")));
     }
