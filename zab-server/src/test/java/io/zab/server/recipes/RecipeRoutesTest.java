@@ -133,6 +133,17 @@ class RecipeRoutesTest {
         }
     }
 
+    /** Before version 8 of the recipes, a marker does not keep its lock taken. */
+    @Test
+    void nodeWaitsForAMarkerThatItFindsAfterTheGrant() throws Exception {
+        byte[] ttl = "600000".getBytes(StandardCharsets.UTF_8);
+        cluster.nodes().get(1).zab().config().put(".locks/leftover", ttl).get();
+
+        assertThat(cluster.send(2, "POST /locks/leftover?wait=200000&timeout=50000")
+                        .error())
+                .contains("may use it for another 750000 ms");
+    }
+
     @Test
     void messageIsDeliveredAgainUntilItIsAcknowledged() throws Exception {
         Object id = cluster.send(1, "POST /queues/again", "one").json().get("id");
