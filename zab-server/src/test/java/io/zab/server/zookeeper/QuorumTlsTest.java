@@ -178,6 +178,28 @@ class QuorumTlsTest {
     }
 
     @Test
+    void serverWithAShorterListAdmitsTheVoterThatIsAboutToLeave() throws Exception {
+        ports = FreePorts.ports(3);
+        ZookeeperNode first = start(1, "local.jks", TLS);
+        ZookeeperNode second = start(2, "local.jks", TLS);
+        start(3, "named.jks", TLS).server().awaitReady(WAIT);
+        first.server().awaitReady(WAIT);
+        first.close();
+        ports = ports.subList(0, 2);
+
+        ZookeeperNode restarted = start(1, "local.jks", TLS);
+        RawClient.await(
+                "a link to the unlisted voter",
+                () -> restarted.node().status().peers().stream()
+                        .anyMatch(peer -> peer.id().value() == 3 && peer.connected()));
+        second.close();
+
+        try (CuratorFramework client = connect(restarted)) {
+            assertThat(client.create().forPath("/written")).isEqualTo("/written");
+        }
+    }
+
+    @Test
     void callersAddressIsCheckedOnRequestAlsoInFipsMode() throws Exception {
         ports = FreePorts.ports(1);
         String entry = observer("other.invalid");
