@@ -170,6 +170,7 @@ class ProposalsFromApplyTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is checked too.
     void functionOfAReadMayProposeAlsoAfterARejectedCommand() {
         start(builder().mount(sum));
         inApply = () -> {
@@ -215,6 +216,7 @@ class ProposalsFromApplyTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is checked too.
     void anotherThreadMayProposeWhileApplyRuns() {
         start(builder().mount(sum));
         followUp(() -> CompletableFuture.supplyAsync(() -> sum.propose(1L)).join());
