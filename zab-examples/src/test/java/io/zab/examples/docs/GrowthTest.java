@@ -66,12 +66,12 @@ class GrowthTest extends ProductionPage {
 
         classPath = processes.compile("second", CLASS_PATH, SecondRelease::edit, TUTORIAL, PAGE);
         restart(1);
-        awaitStatus(1, "/snapshot"); // The added field is still empty.
+        takeSnapshot(1); // The added field is still empty.
         restart(2, 3);
         note = "window";
         await("a booking with the added field", () -> book("noted", "ann"));
         for (int id = 1; id <= 3; id++) {
-            awaitStatus(id, "/snapshot");
+            takeSnapshot(id);
         }
         endStep("the second release");
 
@@ -129,6 +129,14 @@ class GrowthTest extends ProductionPage {
         awaitBackup(2);
         assertNoNodeHasExited();
         return before;
+    }
+
+    /** Saves the test from writing a whole snapshot interval. */
+    private void takeSnapshot(int id) throws Exception {
+        String command = "zab snapshot --timeout 120000 --server " + operatorPort(id);
+        await(
+                "a snapshot of node " + id,
+                () -> run(command + " && echo taken || true").endsWith("taken\n"));
     }
 
     private void restart(int... ids) throws Exception {

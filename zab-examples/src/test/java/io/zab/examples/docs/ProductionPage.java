@@ -85,7 +85,7 @@ abstract class ProductionPage {
                 .replaceAll(port -> ":" + ports.get(Integer.parseInt(port.group(1)) - 1));
     }
 
-    private int operatorPort(int id) {
+    int operatorPort(int id) {
         return ports.get(10 + id);
     }
 

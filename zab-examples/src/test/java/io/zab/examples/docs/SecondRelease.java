@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Edits the production page's classes into their next release, whose command and snapshot have an added field. A booking's
  * query string is its note, and {@code /audit} lists each seat with its note and the length of its guest.
- * {@code /snapshot} saves the test from writing a whole snapshot interval.
  */
 final class SecondRelease {
     private String source;
@@ -67,7 +66,6 @@ final class SecondRelease {
         replace("path[3])", "path[3], java.util.Objects.toString(call.getRequestURI().getQuery(), \"\"))");
         replace("http.start();", """
                 http.createContext("/audit", call -> replyLater(call, seats.read(Seats::audit)));
-                http.createContext("/snapshot", call -> replyLater(call, zab.node().admin().takeSnapshot(java.time.Duration.ofMinutes(2))));
                 http.start();
                 """);
     }
