@@ -11,7 +11,8 @@ quick_jit='-Dtest.jit=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTranspare
 logs=$(mktemp -d)
 # Each run starts at a random seed. A failing seed prints the command that replays it.
 base=$(($(od -An -N5 -tu8 /dev/urandom)))
-simulate=(java -Xmx2g -XX:+UseParallelGC -jar "$jar" simulate --seed "$base" --threads 2 --dir target/simulate-failures)
+simulate=(java -Xmx2g -XX:+UseParallelGC -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$jar"
+  io.zab.testkit.internal.cli.Simulate --threads=2 --shrink --failures=3)
 # The simulated disks are in the heap, and take up to 300 MB in each run.
 operations=(java -Xmx3g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "zab-server/target/test-classes:$jar" io.zab.server.threads.OperatedRuns)
 current=

@@ -56,4 +56,3 @@ jobs:
             target/explore
             target/fray/*/report
             target/fuzz/*/
-            target/simulate-failures

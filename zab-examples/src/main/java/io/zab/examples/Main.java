@@ -5,7 +5,7 @@ import io.zab.server.cli.ServerCommands;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
 
-/** The entry point of {@code zab-examples.jar}, which adds the demo, the benchmark and the simulator to the server. */
+/** The entry point of {@code zab-examples.jar}, which adds the demo and the benchmark to the server. */
 public final class Main {
     private Main() {}
 

@@ -22,7 +22,7 @@ class MainTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @ParameterizedTest
-    @ValueSource(strings = {"demo", "bench", "simulate", "node"})
+    @ValueSource(strings = {"demo", "bench", "node"})
     void commandPrintsHelpWithTheNameOfThisJar(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out())
@@ -34,7 +34,7 @@ class MainTest {
     @Test
     void helpListsTheToolsBeforeTheServersCommands() {
         assertThat(run("--help")).isZero();
-        assertThat(out()).containsSubsequence("  demo ", "  bench ", "  simulate ", "Run a cluster:", "  node ");
+        assertThat(out()).containsSubsequence("  demo ", "  bench ", "Run a cluster:", "  node ");
     }
 
     @ParameterizedTest

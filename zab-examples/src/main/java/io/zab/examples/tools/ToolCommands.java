@@ -2,14 +2,13 @@ package io.zab.examples.tools;
 
 import io.zab.server.program.CommandSet;
 import io.zab.server.program.Terminal;
-import io.zab.testkit.internal.run.Worlds;
 import java.util.List;
 
 /** The commands that the example jar adds to those of the server. */
 public final class ToolCommands implements CommandSet {
     @Override
     public List<Section> sections() {
-        return List.of(new Section("Try and test zab", List.of("demo", "bench", "simulate")));
+        return List.of(new Section("Try and test zab", List.of("demo", "bench")));
     }
 
     @Override
@@ -17,7 +16,6 @@ public final class ToolCommands implements CommandSet {
         return switch (name) {
             case "demo" -> new DemoCommand(terminal);
             case "bench" -> new BenchCommand(terminal);
-            case "simulate" -> new SimulateCommand(terminal, Worlds.OWN);
             default -> throw new IllegalArgumentException("There is no command " + name);
         };
     }
