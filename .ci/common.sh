@@ -11,7 +11,8 @@ quick_jit='-Dtest.jit=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTranspare
 logs=$(mktemp -d)
 # Each run starts at a random seed. A failing seed prints the command that replays it.
 base=$(($(od -An -N5 -tu8 /dev/urandom)))
-simulate=(java -Xmx2g -XX:+UseParallelGC -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$jar"
+# It needs copy_testkit_classes.
+simulate=(java -Xmx2g -XX:+UseParallelGC -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -cp "$logs/classes:$jar"
   io.zab.testkit.internal.cli.Simulate --threads=2 --shrink --failures=3)
 # The simulated disks are in the heap, and take up to 300 MB in each run.
 operations=(java -Xmx3g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "zab-server/target/test-classes:$jar" io.zab.server.threads.OperatedRuns)
@@ -46,6 +47,11 @@ build_afresh() {
 # Runs tests on the classes that an earlier stage compiled. One module runs at a time, because the tests use real time.
 tests() {
   maven -T1 -Pbenchmarks -Dmaven.compiler.useIncrementalCompilation=false -Dzab.browser.required=true "$@" test
+}
+
+# Simulate and Exhaust are test classes. They run from a copy, because Maven may compile the tests again meanwhile.
+copy_testkit_classes() {
+  cp -r zab-testkit/target/test-classes "$logs/classes"
 }
 
 # The tests log to files, which a CI service does not keep.

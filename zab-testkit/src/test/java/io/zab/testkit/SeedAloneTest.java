@@ -46,8 +46,16 @@ class SeedAloneTest {
                     + "ScratchDisk|ScratchFile|"
                     + "FileRemover|SpaceReclaimer|Inspection|HistoryRecorder|NewFile|BackupFile|RestoredDirectory)\\b.*");
 
+    /** Simulated code in the test sources, without its tests and their helpers. */
+    private static final Pattern SIMULATED_IN_TESTS = Pattern.compile(".*/testkit/internal/"
+            + "((operator|scenario)/(?!(\\w+Test|KnownBug|BackupRollbackRun)\\b)|sim/HealTimes\\b).*");
+
+    private static final ImportOption MAIN = new ImportOption.DoNotIncludeTests();
+
     private static final List<JavaClass> SIMULATED = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.zab").stream()
+                    .withImportOption(location -> MAIN.includes(location) || location.matches(SIMULATED_IN_TESTS))
+                    .importPackages("io.zab")
+                    .stream()
                     .filter(type -> PREFIXES.stream().anyMatch(prefix -> isIn(type, prefix)))
                     .filter(type -> !NOT_SIMULATED.matcher(type.getName()).matches())
                     .toList();

@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the testkit's package dependencies. {@link SeedAloneTest} checks determinism. */
 class TestkitArchitectureTest {
@@ -51,6 +53,18 @@ class TestkitArchitectureTest {
         List<String> everywhere =
                 PRODUCTION.stream().map(JavaClass::getPackageName).distinct().toList();
         assertThat(dependenciesOf(everywhere, type -> type.getPackageName().startsWith("io.zab.runtime")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scenario", "operator", "cli"})
+    void simulatorsInTheTestSourcesDoNotDependOnTheRuntime(String name) {
+        assertThat(new ClassFileImporter().importPath(Path.of("target/test-classes/io/zab/testkit/internal", name)))
+                .filteredOn(type -> !type.getName().endsWith("Test"))
+                .isNotEmpty()
+                .flatMap(JavaClass::getDirectDependenciesFromSelf)
+                .filteredOn(dependency ->
+                        dependency.getTargetClass().getPackageName().startsWith("io.zab.runtime"))
                 .isEmpty();
     }
 

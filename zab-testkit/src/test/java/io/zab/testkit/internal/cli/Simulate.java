@@ -284,7 +284,7 @@ public final class Simulate {
      * @return a command to run in the root of the zab source tree
      */
     public static String replay(Plan plan) {
-        return "java -cp \"zab-testkit/target/classes:zab-core/target/classes:"
+        return "java -cp \"zab-testkit/target/test-classes:zab-testkit/target/classes:zab-core/target/classes:"
                 + "$(find ~/.m2 -name 'slf4j-api-2*.jar' | head -1)\" " + Simulate.class.getName() + " " + plan.words();
     }
 

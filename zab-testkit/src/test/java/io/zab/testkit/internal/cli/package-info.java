@@ -1,4 +1,4 @@
-/** Internal: the command that tests zab itself with the simulator. */
+/** The commands that test zab itself with the simulator and the exhaustive search. */
 @NullMarked
 package io.zab.testkit.internal.cli;
 
