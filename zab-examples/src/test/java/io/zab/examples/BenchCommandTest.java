@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the comparisons of {@code bench}. */
+/** Tests {@code bench}. */
 @Tag("long")
 @Timeout(180)
 class BenchCommandTest {
@@ -22,31 +22,16 @@ class BenchCommandTest {
     Path directory;
 
     @Test
-    void metricsComparisonReportsBothThroughputsAndTheirRatio() {
-        Map<String, Object> result = bench("--metrics", "--warmup=2", "--seconds=3");
-
-        assertThat(result).containsKeys("ops_s", "metrics_ops_s", "ratio");
-        assertThat(((Number) result.get("proposals_counted")).longValue()).isPositive();
-    }
-
-    @Test
-    void tlsComparisonReportsBothThroughputsAndLeavesNoFile() {
-        Map<String, Object> result = bench("--tls", "--warmup=0", "--seconds=1");
-
-        assertThat((Long) result.get("ops_s")).isPositive();
-        assertThat((Long) result.get("tls_ops_s")).isPositive();
-        assertThat(((Number) result.get("ratio")).doubleValue()).isPositive();
-        assertThat(directory).isEmptyDirectory();
-    }
-
-    private Map<String, Object> bench(String mode, String warmup, String seconds) {
+    void reportsThroughputAndLeavesNoFile() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
 
-        int status = Main.run(terminal, "bench", mode, warmup, seconds, "--json", "--dir=" + directory);
+        int status = Main.run(terminal, "bench", "--warmup=1", "--seconds=2", "--json", "--dir=" + directory);
 
         assertThat(status).as(err.toString(UTF_8)).isZero();
-        return JsonReader.parseObject(out.toString(UTF_8));
+        Map<String, Object> result = JsonReader.parseObject(out.toString(UTF_8));
+        assertThat(((Number) result.get("ops_s")).doubleValue()).isPositive();
+        assertThat(directory).isEmptyDirectory();
     }
 }

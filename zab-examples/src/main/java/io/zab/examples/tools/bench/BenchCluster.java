@@ -5,7 +5,6 @@ import io.zab.NodeListener;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.RoleChange;
-import io.zab.StateMachine;
 import io.zab.ZabNode;
 import io.zab.examples.tools.machine.Folders;
 import io.zab.examples.tools.machine.FreePorts;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,13 +25,11 @@ final class BenchCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final Duration READY = Duration.ofSeconds(60);
 
-    private final Transport transport;
+    private final Transport transport = NettyTransport.plaintext();
     private final List<ZabNode> nodes = new ArrayList<>();
     private volatile int leader = 1;
 
-    private BenchCluster(Transport transport) {
-        this.transport = transport;
-    }
+    private BenchCluster() {}
 
     /**
      * Starts the nodes and waits until all are ready.
@@ -44,21 +40,9 @@ final class BenchCluster implements AutoCloseable {
      */
     static BenchCluster start(Path directory, int outstanding, int payloadBytes)
             throws IOException, InterruptedException, TimeoutException {
-        return start(directory, outstanding, payloadBytes, NettyTransport.plaintext());
-    }
-
-    /** Like {@link #start(Path, int, int)}, with a transport that the cluster closes. */
-    static BenchCluster start(Path directory, int outstanding, int payloadBytes, Transport transport)
-            throws IOException, InterruptedException, TimeoutException {
-        return start(directory, outstanding, payloadBytes, transport, Sink::new);
-    }
-
-    static BenchCluster start(
-            Path directory, int outstanding, int payloadBytes, Transport transport, Supplier<StateMachine> machines)
-            throws IOException, InterruptedException, TimeoutException {
-        BenchCluster cluster = new BenchCluster(transport);
+        BenchCluster cluster = new BenchCluster();
         try {
-            cluster.startNodes(directory, outstanding, payloadBytes, machines);
+            cluster.startNodes(directory, outstanding, payloadBytes);
             return cluster;
         } catch (IOException | InterruptedException | TimeoutException | RuntimeException e) {
             cluster.close();
@@ -66,7 +50,7 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    private void startNodes(Path directory, int outstanding, int payloadBytes, Supplier<StateMachine> machines)
+    private void startNodes(Path directory, int outstanding, int payloadBytes)
             throws IOException, InterruptedException, TimeoutException {
         List<Integer> ports = FreePorts.find(NODES);
         String peers = IntStream.rangeClosed(1, NODES)
@@ -81,7 +65,7 @@ final class BenchCluster implements AutoCloseable {
                     .peers(peers)
                     .dataDir(data)
                     .transport(transport)
-                    .stateMachine(machines.get())
+                    .stateMachine(new Sink())
                     .payloadBytesMax(Math.max(1 << 20, payloadBytes))
                     .outstandingMax(Math.max(16_384, outstanding), Math.max(64L << 20, 2L * outstanding * payloadBytes))
                     .listener(new LeaderTracker(id))
@@ -95,10 +79,6 @@ final class BenchCluster implements AutoCloseable {
     /** Proposes at the last known leader. */
     CompletableFuture<Applied> propose(byte[] payload) {
         return nodes.get(leader - 1).propose(payload);
-    }
-
-    List<ZabNode> nodes() {
-        return List.copyOf(nodes);
     }
 
     /** Returns the total number of fsyncs on all three nodes. */

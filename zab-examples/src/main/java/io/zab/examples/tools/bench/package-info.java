@@ -1,10 +1,9 @@
 /**
- * Benchmarks of a three-node cluster: throughput, latency and startup time.
+ * Measures the throughput and latency of a three-node cluster.
  *
  * <pre>
  *   Bench ──▶ DiskProbe       measures fdatasync latency before the run
  *     └─────▶ ClosedLoop ──requests──▶ BenchCluster (three nodes in this process, real sockets and files)
- *   InMemoryStart             time from the last start() to the first committed write, all in memory
  * </pre>
  *
  * <p>Start at {@link io.zab.examples.tools.bench.Bench}. Compare only figures taken on the same machine at about the
