@@ -4,7 +4,6 @@ import io.zab.benchmarks.clients.ClientsCommand;
 import io.zab.benchmarks.heap.HeapCommand;
 import io.zab.benchmarks.heap.PauseCommand;
 import io.zab.benchmarks.idle.IdleCommand;
-import io.zab.benchmarks.jobs.JobsCommand;
 import io.zab.benchmarks.links.LinksCommand;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.peers.PeersCommand;
@@ -40,7 +39,6 @@ import picocli.CommandLine.Option;
             LinksCommand.class,
             ScaleCommand.class,
             PeersCommand.class,
-            JobsCommand.class,
             RocksCommand.class,
             SqliteCommand.class,
             ZookeeperCommand.class,

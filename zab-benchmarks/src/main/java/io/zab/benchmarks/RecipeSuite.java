@@ -50,7 +50,7 @@ final class RecipeSuite {
         // Each turn has a new cluster, but the JVM keeps its compiled code.
         for (Variant variant : order) {
             Comparison line = Objects.requireNonNull(lines.get(variant));
-            if (!line.kind().isEvent()) {
+            if (line.kind() != Comparison.Kind.EVENT) {
                 warmUp.run(
                         line.label() + "; " + variant.name(),
                         turn -> measure(variant, turn).rate());

@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 public final class Report {
     private final MarkdownTable speed;
     private final MarkdownTable overhead = table("Operation", "Recipe", "Bare log", "Share (range)");
-    private final MarkdownTable scaling = table("Operation and sizes", "Small", "Large", "Cost ratio (range)");
 
     Report() {
         this("Curator");
@@ -49,7 +48,7 @@ public final class Report {
             return;
         }
         String line = String.join(" | ", label, cells(kind, first), cells(kind, second));
-        MarkdownTable table = kind.isScaling() ? scaling : kind == Comparison.Kind.OVERHEAD ? overhead : speed;
+        MarkdownTable table = kind == Comparison.Kind.OVERHEAD ? overhead : speed;
         table.add(line, first.isEmpty() || second.isEmpty() ? "-" : ratioWithRange(first, second));
     }
 
@@ -77,7 +76,7 @@ public final class Report {
             return Figures.spread(samples, Sample::rate) + " | - | -";
         }
         String p50 = number(median(samples, Sample::p50Nanos) / 1e6);
-        if (kind.isEvent()) {
+        if (kind == Comparison.Kind.EVENT) {
             // By nearest rank, the 99th percentile of up to 99 events is the slowest one.
             double[] sorted =
                     samples.stream().mapToDouble(Sample::p99Nanos).sorted().toArray();
@@ -88,6 +87,6 @@ public final class Report {
     }
 
     public String markdown() {
-        return speed.toString() + overhead + scaling;
+        return speed.toString() + overhead;
     }
 }

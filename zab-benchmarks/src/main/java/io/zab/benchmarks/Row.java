@@ -6,16 +6,11 @@ import io.zab.benchmarks.cluster.LogCluster;
 import io.zab.benchmarks.cluster.ZabCluster;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
-import io.zab.benchmarks.workload.Backlog;
-import io.zab.benchmarks.workload.DueDelays;
-import io.zab.benchmarks.workload.IdleWatches;
 import io.zab.benchmarks.workload.Kills;
 import io.zab.benchmarks.workload.Locks;
 import io.zab.benchmarks.workload.Messages;
 import io.zab.benchmarks.workload.Proposals;
 import io.zab.benchmarks.workload.Puts;
-import io.zab.benchmarks.workload.Replicas;
-import io.zab.benchmarks.workload.WorkItems;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,26 +23,12 @@ enum Row {
     QUEUE,
     CONFIG,
     KILL,
-    BACKLOG,
-    WORK,
-    MOVES,
-    WATCHES,
-    DELAYS,
-    CLIENT,
-    REPLICA,
-    JOIN;
+    CLIENT;
 
     private static final int KIB = 1024;
 
-    /** Small enough for 100,000 messages to fit into a queue's default 64 MiB. */
-    private static final int BACKLOG_MESSAGE_BYTES = 128;
-
     private interface Workload {
         Sample run(Cluster cluster, Timing timing) throws Exception;
-    }
-
-    private interface SizedWorkload {
-        Sample run(ZabCluster cluster, int size, Timing timing) throws Exception;
     }
 
     List<Comparison> comparisons() {
@@ -71,33 +52,6 @@ enum Row {
                         throughClients(
                                 "Queue offer, take, ack, 1 KiB, 64 in flight",
                                 (cluster, timing) -> Messages.measure(cluster, 64, Cluster.NODES, KIB, timing)));
-            case REPLICA -> List.of(replicaLock());
-            case JOIN -> joins();
-            case BACKLOG ->
-                List.of(scaling(
-                        "Offer, take, ack",
-                        "messages",
-                        10_000,
-                        100_000,
-                        (cluster, size, timing) -> Backlog.measure(cluster, size, 64, BACKLOG_MESSAGE_BYTES, timing)));
-            case WORK ->
-                List.of(scaling(
-                        "Remove and add a work item",
-                        "items",
-                        1_000,
-                        10_000,
-                        (cluster, size, timing) -> WorkItems.replace(cluster, size, 64, timing)));
-            case MOVES -> List.of(scaling("Move a work item", "items", 1_000, 10_000, WorkItems::move));
-            case WATCHES ->
-                List.of(scaling(
-                        "Configuration put",
-                        "idle watches per node",
-                        2_000,
-                        20_000,
-                        (cluster, size, timing) -> IdleWatches.measure(cluster, size, 256, KIB, timing)));
-            case DELAYS ->
-                List.of(scaling("Slowest read", "delays due together", 40_000, 400_000, DueDelays::measure)
-                        .withKind(Comparison.Kind.SCALING_EVENT));
         };
     }
 
@@ -118,25 +72,6 @@ enum Row {
             }
         });
         return List.of(put, new Comparison(Comparison.Kind.OVERHEAD, put.label(), put.first(), log));
-    }
-
-    private static Comparison replicaLock() {
-        return new Comparison(
-                Comparison.Kind.THROUGHPUT,
-                "Uncontended lock and unlock on a replica",
-                new Variant(RecipeSystem.ZAB, "zab", Replicas::lock),
-                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, Locks::uncontended));
-    }
-
-    private static List<Comparison> joins() {
-        Variant standalone = new Variant(
-                RecipeSystem.ZAB, "standalone", (directory, timing) -> Replicas.restartStandalone(directory, 10));
-        Variant small = new Variant(RecipeSystem.ZAB, "10 MB", (directory, timing) -> Replicas.join(directory, 10));
-        Variant large = new Variant(RecipeSystem.ZAB, "100 MB", (directory, timing) -> Replicas.join(directory, 100));
-        Comparison.Kind kind = Comparison.Kind.SCALING_EVENT;
-        return List.of(
-                new Comparison(kind, "Start with 10 MB: a standalone node and a new replica", standalone, small),
-                new Comparison(kind, "Start a new replica: 10 and 100 MB", small, large));
     }
 
     private static List<Comparison> kills() {
@@ -169,19 +104,6 @@ enum Row {
         return new Variant(system, name, (directory, timing) -> {
             try (Cluster cluster = factory.start(directory)) {
                 return workload.run(cluster, timing);
-            }
-        });
-    }
-
-    private static Comparison scaling(String operation, String unit, int small, int large, SizedWorkload workload) {
-        String label = String.format(Locale.ROOT, "%s: %,d and %,d %s", operation, small, large, unit);
-        return new Comparison(Comparison.Kind.SCALING, label, sized(small, workload), sized(large, workload));
-    }
-
-    private static Variant sized(int size, SizedWorkload workload) {
-        return new Variant(RecipeSystem.ZAB, "size " + size, (directory, timing) -> {
-            try (ZabCluster cluster = ZabCluster.start(directory)) {
-                return workload.run(cluster, size, timing);
             }
         });
     }

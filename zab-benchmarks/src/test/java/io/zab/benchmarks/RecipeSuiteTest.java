@@ -54,20 +54,26 @@ class RecipeSuiteTest {
 
     @Test
     void measuresSingleEventsWithoutAWarmUp() throws Exception {
-        Comparison sizes = new Comparison(
-                Comparison.Kind.SCALING_EVENT,
-                "Put",
-                variant(RecipeSystem.ZAB, "small", 1),
-                variant(RecipeSystem.ZAB, "large", 1));
+        Comparison kill = new Comparison(
+                Comparison.Kind.EVENT,
+                "Kill",
+                variant(RecipeSystem.ZAB, "zab", 1),
+                variant(RecipeSystem.CURATOR, "Curator", 1));
 
-        suite(List.of(RecipeSystem.ZAB), TIMING, 2).run(List.of(sizes), report);
+        suite(List.of(RecipeSystem.values()), TIMING, 2).run(List.of(kill), report);
 
-        assertThat(warmUps).containsExactly("small 16", "large 16", "large 16", "small 16");
+        assertThat(warmUps).containsExactly("zab 16", "Curator 16", "Curator 16", "zab 16");
     }
 
     @Test
     void leavesOutALineWithoutASelectedSystem() throws Exception {
-        suite(List.of(RecipeSystem.CURATOR), TIMING, 1).run(Row.BACKLOG.comparisons(), report);
+        Comparison overhead = new Comparison(
+                Comparison.Kind.OVERHEAD,
+                "Put",
+                variant(RecipeSystem.ZAB, "put", 90),
+                variant(RecipeSystem.ZAB, "log", 100));
+
+        suite(List.of(RecipeSystem.CURATOR), TIMING, 1).run(List.of(overhead), report);
 
         assertThat(report.markdown()).isEmpty();
     }

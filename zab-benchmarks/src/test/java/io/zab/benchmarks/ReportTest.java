@@ -29,24 +29,4 @@ class ReportTest {
 
         assertThat(report.markdown()).contains("| - | 200 | 400 | - | 4,000 | 4,000 | 20.00 (10.00 to 40.00) |\n");
     }
-
-    @Test
-    void comparesTheSlowestReadsOfTwoSizesWithoutARate() {
-        report.add(
-                Row.DELAYS.comparisons().get(0), List.of(Sample.once(100_000_000)), List.of(Sample.once(200_000_000)));
-
-        assertThat(report.markdown())
-                .contains("| - | 100 | 100 | - | 200 | 200 | 2.00 (2.00 to 2.00) |\n")
-                .doesNotContain("Curator");
-    }
-
-    @Test
-    void costRatioExceedsOneIfTheLargeSizeIsSlower() {
-        report.add(
-                Row.BACKLOG.comparisons().get(0),
-                List.of(new Sample(300, 1e6, 1e6)),
-                List.of(new Sample(100, 1e6, 1e6)));
-
-        assertThat(report.markdown()).contains("| 3.00 (3.00 to 3.00) |\n").doesNotContain("Curator");
-    }
 }

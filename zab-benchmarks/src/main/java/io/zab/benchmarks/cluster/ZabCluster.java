@@ -1,7 +1,6 @@
 package io.zab.benchmarks.cluster;
 
 import io.zab.Codec;
-import io.zab.ZabNodeBuilder;
 import io.zab.benchmarks.load.Waits;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ClientPort;
@@ -17,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Three zab nodes. The recipes are called inside each node, unless it has a client. */
@@ -27,21 +25,30 @@ public final class ZabCluster implements Cluster, Broker {
     private final List<ZabMember> members = new ArrayList<>();
     private final List<ClientPort> ports = new ArrayList<>();
     private final List<Zab> clients = new ArrayList<>();
-    private final String peers;
     private volatile boolean closed;
 
-    private ZabCluster(String peers) {
-        this.peers = peers;
-    }
+    private ZabCluster() {}
 
     /** Starts the nodes and waits until each has a session. */
     public static ZabCluster start(Path directory) throws Exception {
-        return startWith(directory, UnaryOperator.identity());
-    }
-
-    /** Like {@link #start}, with voters that admit observers. */
-    public static ZabCluster startForReplicas(Path directory) throws Exception {
-        return startWith(directory, ZabNodeBuilder::dynamicMembership);
+        String peers = ZabMember.freePeers();
+        ZabCluster cluster = new ZabCluster();
+        try {
+            for (int id = 1; id <= NODES; id++) {
+                cluster.members.add(new ZabMember(id, peers, directory, CoordinationOptions.defaults()));
+            }
+            for (ZabMember member : cluster.members) {
+                member.awaitSession();
+            }
+            Waits.until("a zab node leads", () -> {
+                Collections.rotate(cluster.members, 1);
+                return cluster.members.get(0).isLeader();
+            });
+            return cluster;
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
     }
 
     /** Like {@link #start}, and calls the recipes through one client of each node. */
@@ -61,7 +68,7 @@ public final class ZabCluster implements Cluster, Broker {
 
     /** Starts only a client for each port of servers that run elsewhere. */
     public static ZabCluster connect(List<Integer> clientPorts) throws Exception {
-        ZabCluster cluster = new ZabCluster("");
+        ZabCluster cluster = new ZabCluster();
         try {
             for (int node = 0; node < NODES; node++) {
                 cluster.addClient(clientPorts.get(node));
@@ -79,38 +86,7 @@ public final class ZabCluster implements Cluster, Broker {
         Waits.get(client.coordination().lock("ready").acquire()).close();
     }
 
-    private static ZabCluster startWith(Path directory, UnaryOperator<ZabNodeBuilder> setup) throws Exception {
-        String peers = ZabMember.freePeers();
-        ZabCluster cluster = new ZabCluster(peers);
-        try {
-            for (int id = 1; id <= NODES; id++) {
-                int voter = id;
-                cluster.members.add(new ZabMember(
-                        ZabMember.transport(voter, peers),
-                        transport -> setup.apply(ZabMember.builder(voter, peers, directory, transport)),
-                        CoordinationOptions.defaults()));
-            }
-            for (ZabMember member : cluster.members) {
-                member.awaitSession();
-            }
-            Waits.until("a zab node leads", () -> {
-                Collections.rotate(cluster.members, 1);
-                return cluster.members.get(0).isLeader();
-            });
-            return cluster;
-        } catch (Exception e) {
-            cluster.close();
-            throw e;
-        }
-    }
-
-    /** Starts an observer without a data directory. The caller closes it. */
-    public ZabMember startReplica(Path scratch) {
-        return ZabMember.replica(peers, scratch);
-    }
-
-    /** Returns the recipes of a node. */
-    public Coordination recipes(int node) {
+    private Coordination recipes(int node) {
         return clients.isEmpty()
                 ? members.get(node).recipes()
                 : clients.get(node).coordination();

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -31,35 +30,16 @@ public final class ZabMember implements AutoCloseable {
 
     /** Starts the node with this id, from 1, in a subdirectory of {@code directory}. */
     public ZabMember(int id, String peers, Path directory, CoordinationOptions options) {
-        this(transport(id, peers), transport -> builder(id, peers, directory, transport), options);
-    }
-
-    ZabMember(Function<NettyTransport, ZabNodeBuilder> settings, CoordinationOptions options) {
-        this(NettyTransport.plaintext(), settings, options);
-    }
-
-    ZabMember(
-            NettyTransport transport, Function<NettyTransport, ZabNodeBuilder> settings, CoordinationOptions options) {
-        this.transport = transport;
+        transport = transport(id, peers);
         recipes = Coordination.create(options);
         try {
-            node = settings.apply(transport).mount(recipes.mount()).start();
+            node = builder(id, peers, directory, transport)
+                    .mount(recipes.mount())
+                    .start();
         } catch (RuntimeException e) {
             transport.close();
             throw e;
         }
-    }
-
-    /** Starts an observer without a data directory. */
-    static ZabMember replica(String peers, Path scratch) {
-        return new ZabMember(
-                transport -> ZabNode.builder()
-                        .cluster(CLUSTER)
-                        .observer()
-                        .scratchDir(scratch)
-                        .peers(peers)
-                        .transport(transport),
-                CoordinationOptions.defaults());
     }
 
     /** Returns the settings of a node, without its state machine. */

@@ -1,6 +1,5 @@
 package io.zab.benchmarks.load;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -59,28 +58,6 @@ public final class Load {
             load.chain(client, operation);
         }
         return load.await();
-    }
-
-    /**
-     * Measures a long operation of one client. Only whole runs count, at least one, so the measured time may be
-     * exceeded.
-     */
-    public static Sample rounds(Timing timing, Blocking operation) throws Exception {
-        repeat(timing.warmUp(), operation);
-        long start = System.nanoTime();
-        Histogram latencies = repeat(timing.measured(), operation);
-        return Sample.of(latencies, System.nanoTime() - start);
-    }
-
-    private static Histogram repeat(Duration time, Blocking operation) throws Exception {
-        Histogram latencies = new Histogram(SIGNIFICANT_DIGITS);
-        long end = System.nanoTime() + time.toNanos();
-        do {
-            long start = System.nanoTime();
-            operation.run(0);
-            latencies.recordValue(System.nanoTime() - start);
-        } while (System.nanoTime() - end < 0);
-        return latencies;
     }
 
     private void loop(int client, Blocking operation) {

@@ -25,9 +25,4 @@ public record Sample(double rate, double p50Nanos, double p99Nanos) {
     public static Sample once(long nanos) {
         return new Sample(1e9 / nanos, nanos, nanos);
     }
-
-    /** Converts a sample of batches of this size to a sample of their elements. */
-    public Sample perElement(int batchSize) {
-        return new Sample(rate * batchSize, p50Nanos / batchSize, p99Nanos / batchSize);
-    }
 }
