@@ -194,7 +194,13 @@ public final class Options {
     public static Options forPacing(long seed, Reduction reduction) {
         Setup setup = new Setup(PacingCheck.LARGE_BYTES, Integer.MAX_VALUE, new TreeSet<>(), true, true);
         Options options = new Options(
-                seed, new Layout(3, 0, 2), 1, reduction.only(Set.of()).load(0, 0), setup, true, PacingCheck.LIMITS);
+                seed,
+                new Layout(3, 0, 2),
+                1,
+                reduction.only(new TreeSet<>()).load(0, 0),
+                setup,
+                true,
+                PacingCheck.LIMITS);
         SplittableRandom disks = Randoms.of(seed, "slow fsyncs");
         if (disks.nextBoolean()) {
             options.syncNanos = disks.nextLong(millis(10), millis(40));
