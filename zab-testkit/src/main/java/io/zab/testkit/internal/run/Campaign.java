@@ -42,7 +42,7 @@ public final class Campaign {
     }
 
     /**
-     * The totals of a campaign so far.
+     * The totals of a campaign.
      *
      * @param runs the number of finished runs
      * @param steps their total number of events
@@ -187,8 +187,7 @@ public final class Campaign {
         }
     }
 
-    /** Returns the totals so far. Thread-safe. */
-    public Progress progress() {
+    private Progress progress() {
         return new Progress(
                 runs.get(),
                 steps.get(),
