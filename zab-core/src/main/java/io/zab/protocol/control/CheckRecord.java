@@ -49,18 +49,6 @@ public sealed interface CheckRecord extends Announcement {
             Zxid agreed,
             Contents contents)
             implements CheckRecord {
-        public Digest(
-                Zxid position,
-                int id,
-                String mount,
-                int version,
-                long code,
-                long hash,
-                long contentsHash,
-                Zxid agreed) {
-            this(position, id, mount, version, code, hash, contentsHash, agreed, Contents.UNSTATED);
-        }
-
         /** Returns whether the state machine has defined this digest. Only such a digest can take a node out of service. */
         public boolean isOwnDigest() {
             return version > 0;

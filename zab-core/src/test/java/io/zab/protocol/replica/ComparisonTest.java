@@ -29,7 +29,16 @@ class ComparisonTest {
     private void report(int node, int version, long code, long hash, long contentsHash) {
         comparison.add(
                 PeerId.of(node),
-                new Digest(comparison.position, 1, "sum", version, code, hash, contentsHash, Zxid.NONE));
+                new Digest(
+                        comparison.position,
+                        1,
+                        "sum",
+                        version,
+                        code,
+                        hash,
+                        contentsHash,
+                        Zxid.NONE,
+                        Contents.UNSTATED));
         comparison.add(PeerId.of(node), new Reported(comparison.position, 1, Standing.SERVING));
     }
 
@@ -221,7 +230,8 @@ class ComparisonTest {
             for (int node = 1; node <= 3; node++) {
                 long hash = node == mount ? 8 : 7;
                 comparison.add(
-                        PeerId.of(node), new Digest(comparison.position, mount, "m", 1, 1, hash, hash, Zxid.NONE));
+                        PeerId.of(node),
+                        new Digest(comparison.position, mount, "m", 1, 1, hash, hash, Zxid.NONE, Contents.UNSTATED));
                 setStanding(node, Standing.SERVING);
             }
         }
@@ -294,7 +304,7 @@ class ComparisonTest {
     @Test
     void ignoresDigestOfAnotherPosition() {
         hashes(7, 7);
-        comparison.add(THIRD, new Digest(Zxid.of(1, 9), 1, "sum", 1, 0, 8, 8, Zxid.NONE));
+        comparison.add(THIRD, new Digest(Zxid.of(1, 9), 1, "sum", 1, 0, 8, 8, Zxid.NONE, Contents.UNSTATED));
         assertThat(outvoted()).isEmpty();
     }
 

@@ -32,7 +32,7 @@ class CheckRecordTest {
         assertBytes(new CheckRecord.Compare(at, ComparisonKind.START_FULL), "03 0000000400000002 01 00 01");
         assertBytes(new CheckRecord.Compare(at, ComparisonKind.SCAN), "03 0000000400000002 01 00 00 01");
         assertBytes(
-                new CheckRecord.Digest(at, 1, "m", 2, 3, 4, 5, Zxid.of(1, 1)),
+                new CheckRecord.Digest(at, 1, "m", 2, 3, 4, 5, Zxid.of(1, 1), CheckRecord.Contents.UNSTATED),
                 "04 0000000400000002 00000001 016d 00000002"
                         + " 0000000000000003 0000000000000004 0000000000000005 0000000400000001");
         String digest = "04 0000000400000002 00000001 00 00000002" + "00".repeat(24) + "0000000400000002";
@@ -53,7 +53,7 @@ class CheckRecordTest {
                 new CheckRecord.TakeSnapshot(),
                 new CheckRecord.Prepared(at, true),
                 new CheckRecord.Compare(at, ComparisonKind.FORCED),
-                new CheckRecord.Digest(at, 1, "m".repeat(64), 2, 3, 4, 5, Zxid.NONE),
+                new CheckRecord.Digest(at, 1, "m".repeat(64), 2, 3, 4, 5, Zxid.NONE, CheckRecord.Contents.UNSTATED),
                 new CheckRecord.Reported(at, 2, true, false),
                 new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3),
                 new CheckRecord.Repaired(at, "error"))) {
