@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -87,7 +88,7 @@ class StalledDiskTest {
     private void start() throws Exception {
         for (int id = 1; id <= 3; id++) {
             nodes.add(NodeStarter.start(
-                    NodeConfigs.of(id, 3, network, disks.get(id - 1).disk(), 1 << 20, 0)));
+                    NodeConfigs.of(id, 3, network, disks.get(id - 1).disk(), 1 << 20, 0), UnaryOperator.identity()));
         }
         for (ZabNode node : nodes) {
             node.awaitReady(Duration.ofSeconds(20));

@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +52,9 @@ class DeletedFilesTest {
 
     private ZabNode start(Disk... disks) throws Exception {
         for (int id = 1; id <= disks.length; id++) {
-            nodes.add(NodeStarter.start(NodeConfigs.of(id, disks.length, network, counted(disks[id - 1]), 1 << 20, 0)));
+            nodes.add(NodeStarter.start(
+                    NodeConfigs.of(id, disks.length, network, counted(disks[id - 1]), 1 << 20, 0),
+                    UnaryOperator.identity()));
         }
         for (ZabNode node : nodes) {
             node.awaitReady(WAIT);

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,8 @@ class DiskSpaceTest {
         for (int id = 1; id <= size; id++) {
             AtomicLong left = new AtomicLong(Long.MAX_VALUE);
             usable.add(left);
-            nodes.add(NodeStarter.start(NodeConfigs.of(id, size, network, disk(left), 1 << 20, RESERVE)));
+            nodes.add(NodeStarter.start(
+                    NodeConfigs.of(id, size, network, disk(left), 1 << 20, RESERVE), UnaryOperator.identity()));
         }
         for (ZabNode node : nodes) {
             node.awaitReady(Duration.ofSeconds(20));

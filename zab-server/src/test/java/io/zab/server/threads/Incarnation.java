@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** One process incarnation: a real node with random settings, its state machine, its executor and its open futures. */
 final class Incarnation implements NodeListener {
@@ -72,33 +73,35 @@ final class Incarnation implements NodeListener {
 
     /** Starts a node with fixed voters, no mounts and tight limits. */
     ZabNode startPlain(Machine machine, SplittableRandom random) {
-        return NodeStarter.start(new NodeConfig(
-                machine.cluster,
-                machine.id,
-                machine.peers,
-                disk.forNode(),
-                machine.transport,
-                ledger,
-                /* priority= */ 0,
-                Timeouts.fast(),
-                /* syncTimeout= */ Duration.ZERO,
-                /* proposeTimeout= */ Duration.ofSeconds(2),
-                NodeConfig.Payload.exactly(4096),
-                MemoryBudget.fit(Long.MAX_VALUE, 4096, machine.peers.size(), null),
-                new NodeConfig.Admission(
-                        2 << random.nextInt(8), 8192L << random.nextInt(8), random.nextBoolean(), false, 8),
-                new NodeConfig.Snapshots(4 << random.nextInt(5), 1 << 20, true, true),
-                /* segmentBytes= */ 8192,
-                RESERVE_BYTES,
-                random.nextBoolean() ? executor : null,
-                this,
-                /* mounts= */ List.of(),
-                /* level= */ 1,
-                /* idIsRandom= */ false,
-                /* holdUpgrades= */ null,
-                /* transferOnPoorLinks= */ true,
-                /* waitForSlowNodes= */ true,
-                new NodeConfig.Identity(false, null, Duration.ZERO)));
+        return NodeStarter.start(
+                new NodeConfig(
+                        machine.cluster,
+                        machine.id,
+                        machine.peers,
+                        disk.forNode(),
+                        machine.transport,
+                        ledger,
+                        /* priority= */ 0,
+                        Timeouts.fast(),
+                        /* syncTimeout= */ Duration.ZERO,
+                        /* proposeTimeout= */ Duration.ofSeconds(2),
+                        NodeConfig.Payload.exactly(4096),
+                        MemoryBudget.fit(Long.MAX_VALUE, 4096, machine.peers.size(), null),
+                        new NodeConfig.Admission(
+                                2 << random.nextInt(8), 8192L << random.nextInt(8), random.nextBoolean(), false, 8),
+                        new NodeConfig.Snapshots(4 << random.nextInt(5), 1 << 20, true, true),
+                        /* segmentBytes= */ 8192,
+                        RESERVE_BYTES,
+                        random.nextBoolean() ? executor : null,
+                        this,
+                        /* mounts= */ List.of(),
+                        /* level= */ 1,
+                        /* idIsRandom= */ false,
+                        /* holdUpgrades= */ null,
+                        /* transferOnPoorLinks= */ true,
+                        /* waitForSlowNodes= */ true,
+                        new NodeConfig.Identity(false, null, Duration.ZERO)),
+                UnaryOperator.identity());
     }
 
     /**
