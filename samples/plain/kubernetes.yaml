@@ -1,6 +1,6 @@
 # Three voters of this sample, whose probes ask the operator's port. Set your image, and create the secret with:
 #   kubectl create secret generic reports-zab --from-file=zab.key --from-file=tokens
-# docs/operate/kubernetes.md creates those two files, and docs/reference/kubernetes.md explains the settings.
+# docs/operate/kubernetes.md creates those two files, and explains the settings.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Observers for the voters in voters.yaml. docs/reference/kubernetes.md explains the settings.
+# Observers for the voters in voters.yaml. docs/operate/kubernetes.md explains the settings.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

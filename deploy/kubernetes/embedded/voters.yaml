@@ -1,4 +1,4 @@
-# Three voters of a Spring Boot service. docs/reference/kubernetes.md explains the settings.
+# Three voters of a Spring Boot service. docs/operate/kubernetes.md explains the settings.
 apiVersion: v1
 kind: Service
 metadata:

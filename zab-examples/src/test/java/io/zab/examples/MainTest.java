@@ -59,7 +59,7 @@ class MainTest {
 
     @Test
     void serverTourUsesOnlyExistingCommandsAndOptions() throws IOException {
-        List<String> commands = Files.readString(Path.of("../docs/operate/tour.md"))
+        List<String> commands = Files.readString(Path.of("README.md"))
                 .lines()
                 .filter(line -> line.startsWith("zab "))
                 .map(line -> line.replaceFirst("zab ", "").replace("\"", ""))

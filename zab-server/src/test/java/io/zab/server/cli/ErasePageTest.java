@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the page shows Unix commands")
 class ErasePageTest {
-    private static final String PAGE = "operate/erase.md";
+    private static final String PAGE = "operate/recover.md";
     private static final String SECRET = "ada@example.com";
     private static final String SEARCH = "grep -RlF " + SECRET + " /var/lib/zab/data";
 
@@ -31,12 +31,12 @@ class ErasePageTest {
     }
 
     private static void erase(DocumentedServers servers, List<Integer> ids) throws Exception {
-        servers.followOn(1, PAGE, "**1. ", "**2. ");
+        servers.followOn(1, PAGE, "**1. Delete", "**2. ");
         for (int id : ids) {
-            servers.followOn(id, PAGE, "**2. ", "**3. ");
+            servers.followOn(id, PAGE, "**2. [Restart", "**3. ");
         }
         for (int id : ids) {
-            servers.followOn(id, PAGE, "**3. ", "**4. ");
+            servers.followOn(id, PAGE, "**3. Once", "**4. ");
             servers.expect(id, "zab get greeting", "hello");
         }
     }

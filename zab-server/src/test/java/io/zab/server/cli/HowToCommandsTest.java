@@ -57,7 +57,8 @@ class HowToCommandsTest {
                 servers.followSection("operate/memory.md", "Clear a backlog");
                 servers.systemctl(4, "stop");
             }
-            servers.followPage("operate/recover.md");
+            // ErasePageTest follows the last section.
+            servers.followOn(1, "operate/recover.md", "# Back up and recover", "## Erase deleted data");
             servers.expect(3, "zab config get billing:limit", "100");
         }
     }
@@ -103,13 +104,13 @@ class HowToCommandsTest {
     }
 
     @Test
-    void examplesReadmeRunsThreeNodesByHand() throws Exception {
-        String jar = "java -jar zab-examples/target/zab-examples.jar ";
+    void tourWritesThroughOneNodeAndReadsThroughAnother() throws Exception {
         List<String> commands = Files.readAllLines(Path.of("../zab-examples/README.md")).stream()
-                .filter(line -> line.startsWith(jar) && !line.endsWith(" demo"))
-                .map(line -> line.substring(jar.length()).replace("\"", ""))
+                .takeWhile(line -> !line.equals("### 3. Kill the leader"))
+                .filter(line -> line.startsWith("zab "))
+                .map(line -> line.substring("zab ".length()).replace("\"", ""))
                 .map(line ->
-                        line.startsWith("node ") ? line + " &" : line.replace("--server", "--timeout 60000 --server"))
+                        line.startsWith("start ") ? line + " &" : line.replace("--server", "--timeout 60000 --server"))
                 .toList();
         int last = commands.size() - 1;
 
