@@ -154,7 +154,7 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Command, 
                     Files.createLink(target.resolve(name), folder.resolve(name));
                 }
             } finally {
-                pins.release(commit);
+                pins.release(commit); // or Lucene keeps its files
             }
             return DatabaseFiles.Copy.DONE;
         });
@@ -209,6 +209,7 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Command, 
             long sum = 0;
             PostingsEnum documents = terms.postings(null);
             while (documents.nextDoc() != PostingsEnum.NO_MORE_DOCS) {
+                // A mere count would miss a word that is in the wrong document.
                 sum += ids[documents.docID()] * documents.freq();
             }
             if (sum != 0) {
