@@ -85,7 +85,7 @@ final class StatusPublisher {
     }
 
     /**
-     * Building a status is costly relative to a short round, so it is published at most every 5 ms under load. Role
+     * Building a status is costly relative to a round, so it is published at most every 5 ms under load. Role
      * changes and failover steps are published immediately.
      *
      * @param idle whether the round had no input, or is the last before a long sleep

@@ -21,7 +21,7 @@ final class LeaderRemoval {
         this.transfer = transfer;
     }
 
-    /** Starts the transfer when it is due, and steps down if none succeeds in time. Called once per round. */
+    /** Starts the transfer when it is due, and steps down if none succeeds in time. Called once per full round. */
     Transition advance() {
         if (context.isVoter()) {
             return Transition.STAY;

@@ -38,7 +38,7 @@ final class LearnerPromotion {
         this.epochRecord = Zxid.of(epoch, 0);
     }
 
-    /** Takes the next step, if one is due. An established leader calls this once per round. */
+    /** Takes the next step, if one is due. An established leader calls this once per full round. */
     void advance() {
         ConfigurationEntry newest = context.history.newestConfiguration();
         if (newest.sealed()) {

@@ -52,7 +52,7 @@ final class VoterWindows {
         return exceeded ? null : waiting.pollFirst();
     }
 
-    /** Sets the windows for the voters and observers that exist. Called once per round, before records are sent. */
+    /** Sets the windows for the voters and observers that exist. Called once per full round, before records are sent. */
     void resize() {
         long lent = followers.voterWindowBytes();
         exceeded = false;

@@ -63,7 +63,7 @@ final class GracefulShutdown {
         }
     }
 
-    /** Returns whether the peer may stop now. Called once per round, before the role checks its timeouts. */
+    /** Returns whether the peer may stop now. Called once per full round, before the role checks its timeouts. */
     boolean advance(PeerRole role) {
         if (!leaving) {
             return false;

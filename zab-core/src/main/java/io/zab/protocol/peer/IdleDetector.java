@@ -26,7 +26,7 @@ final class IdleDetector {
     }
 
     /**
-     * Returns the time until the role's next periodic work, or 0 if the peer is not idle. Called once per round.
+     * Returns the time until the role's next periodic work, or 0 if the peer is not idle. Called once per full round.
      *
      * @param serving whether the peer is ready and not shutting down
      */
@@ -45,6 +45,10 @@ final class IdleDetector {
         }
         // The shortest timeout is four heartbeat intervals, so frequent rounds resume well before any expires.
         return role.idleNanos(heartbeat + heartbeat / 2);
+    }
+
+    void afterShortRound() {
+        rounds++;
     }
 
     private boolean hasChanged() {
