@@ -135,7 +135,8 @@ class OversizedCommandTest {
 
     /** Returns the completed future. */
     private static <C> CompletableFuture<Boolean> propose(Codec<C> codec, C command, int limit) {
-        var mount = Mount.of(1, "rows", command instanceof Grown ? 2 : 1, codec, new Ignoring<C>());
+        var mount = Mount.of(
+                1, "rows", command instanceof Grown || command instanceof Keys ? 2 : 1, codec, new Ignoring<C>());
         try (ZabNode unused = ZabNode.builder()
                 .id(1)
                 .peers("1=a:1")

@@ -115,7 +115,7 @@ public final class OnePeer implements Effects {
         this(self, size, recovered, PeerSettings.Limits.defaults(), level, IdentitySettings.NONE, driver);
     }
 
-    private OnePeer(
+    public OnePeer(
             int self,
             int size,
             Recovered recovered,
@@ -289,6 +289,19 @@ public final class OnePeer implements Effects {
         peer.tick(now, now / MS);
         peer.endOfInput();
         return this;
+    }
+
+    /** Runs a round {@code micros} later, which is a short one if the peer allows that. Returns whether it did. */
+    public boolean shortRoundIfSteady(long micros) {
+        now += micros * 1_000;
+        peer.tick(now, now / MS);
+        boolean steady = peer.isSteady();
+        if (steady) {
+            peer.endShortRound();
+        } else {
+            peer.endOfInput();
+        }
+        return steady;
     }
 
     /** Runs rounds of 10 ms, in each of which the peers in {@code heard} are heard from. */

@@ -113,7 +113,8 @@ class MembershipTest {
         held.put(PeerId.of(3), Zxid.of(2, 1));
         held.put(PeerId.of(4), Zxid.of(2, 9));
         held.put(PeerId.of(5), Zxid.of(2, 9));
-        assertThat(growing.heldByQuorum(peer -> held.getOrDefault(peer, Zxid.NONE))).isEqualTo(Zxid.of(2, 6));
+        assertThat(growing.heldByQuorum(peer -> held.getOrDefault(peer, Zxid.NONE)))
+                .isEqualTo(Zxid.of(2, 6));
     }
 
     @ParameterizedTest(name = "voters={0} durable=({1}) ---- committable {2}")
@@ -139,7 +140,8 @@ class MembershipTest {
         for (String zxid : durable.split(" ")) {
             held.put(PeerId.of(held.size() + 1), Zxid.parse(zxid));
         }
-        assertThat(of(voters, "0:0", entry("1:0", binding(storages), "1:1")).heldByQuorum(peer -> held.getOrDefault(peer, Zxid.NONE)))
+        assertThat(of(voters, "0:0", entry("1:0", binding(storages), "1:1"))
+                        .heldByQuorum(peer -> held.getOrDefault(peer, Zxid.NONE)))
                 .isEqualTo(Zxid.parse(committable));
     }
 
@@ -149,7 +151,8 @@ class MembershipTest {
         TreeMap<PeerId, Zxid> held = new TreeMap<>();
         List<String> each = new ArrayList<>(List.of(durable.split(" ")));
         each.forEach(zxid -> held.put(PeerId.of(held.size() + 1), Zxid.parse(zxid)));
-        assertThat(of(3, "0:0", entry("1:0", binding(1, 2, 3), null)).heldByQuorum(peer -> held.getOrDefault(peer, Zxid.NONE)))
+        assertThat(of(3, "0:0", entry("1:0", binding(1, 2, 3), null))
+                        .heldByQuorum(peer -> held.getOrDefault(peer, Zxid.NONE)))
                 .isEqualTo(Zxid.parse(committable));
     }
 }

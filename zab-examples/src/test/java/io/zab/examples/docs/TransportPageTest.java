@@ -77,6 +77,11 @@ class TransportPageTest {
         }
 
         @Override
+        public boolean setSenderTimer(Runnable task, long delayNanos) {
+            return inner.setSenderTimer(task, delayNanos);
+        }
+
+        @Override
         public void disconnect(PeerId peer, long link, String reason) {
             inner.disconnect(peer, link, reason);
         }
