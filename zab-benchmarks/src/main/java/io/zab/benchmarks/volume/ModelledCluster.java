@@ -51,7 +51,7 @@ final class ModelledCluster implements AutoCloseable {
                         voter,
                         new TimedWrites.Load(
                                 row.callers(),
-                                randomPerSecond,
+                                row.randomPerSecond(randomPerSecond),
                                 PAYLOAD_BYTES,
                                 timing.warmUp().toMillis(),
                                 timing.measured().toMillis()));

@@ -8,8 +8,10 @@ enum VolumeRow {
     W1("1 writer at the leader", 1),
     W4("4 writers at the leader", 4),
     W16("16 writers at the leader", 16),
+    W64("64 writers at the leader", 64),
     FOLLOWER_W16("16 writers at a follower", 16),
     RANDOM("Random writes at the leader", 0),
+    RARE("A tenth as many random writes", 0),
     DISTANT("Random writes with a distant quorum", 0),
     SNAPSHOTS("Random writes at a follower", 0);
 
@@ -28,6 +30,10 @@ enum VolumeRow {
     /** Returns the number of threads that each wait for a write, or 0 if the writes arrive at random. */
     int callers() {
         return callers;
+    }
+
+    int randomPerSecond(int selected) {
+        return this == RARE ? Math.max(1, selected / 10) : selected;
     }
 
     boolean isAtFollower() {
