@@ -45,7 +45,10 @@ public final class VolumesCommand extends Subcommand {
     @Option(names = "--round-trip", paramLabel = "MS", description = "The round trip between two voters.")
     private double roundTripMillis = Hardware.SLOW.roundTrip().toNanos() / 1e6;
 
-    @Option(names = "--rate", description = "Random writes per second, in the rows random, distant and snapshots. The row rare has a tenth.")
+    @Option(
+            names = "--rate",
+            description =
+                    "Random writes per second, in the rows random, distant and snapshots. The row rare has a tenth.")
     private int rate = 1_000;
 
     @Option(names = "--mib", description = "The size of a snapshot.")
