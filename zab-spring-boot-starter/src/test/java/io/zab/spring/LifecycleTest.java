@@ -162,6 +162,7 @@ class LifecycleTest {
                                 "zabEmbedded",
                                 "zabJsonCodecs",
                                 "zabQueueTemplate",
+                                "zabServiceLinks",
                                 "zabMethodLifecycle"));
     }
 
