@@ -77,11 +77,6 @@ class TransportPageTest {
         }
 
         @Override
-        public boolean setSenderTimer(Runnable task, long delayNanos) {
-            return inner.setSenderTimer(task, delayNanos);
-        }
-
-        @Override
         public void disconnect(PeerId peer, long link, String reason) {
             inner.disconnect(peer, link, reason);
         }
