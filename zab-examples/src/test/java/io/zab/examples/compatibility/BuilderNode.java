@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 
 /**
  * The program of {@link FixedVotersUpgradeTest}, which counts the bytes of its proposals. It takes its id, peers, data
- * directory and payload limit, and answers each line of its input with one line. It also runs on the last release.
+ * directory, payload limit and whether its voters are fixed, and answers each line of its input with one line. It also runs on the last release.
  */
 final class BuilderNode implements StateMachine {
     private long total;
@@ -33,6 +33,9 @@ final class BuilderNode implements StateMachine {
                 .dataDir(Path.of(arguments[2]))
                 .payloadBytesMax(Integer.parseInt(arguments[3]))
                 .stateMachine(counter);
+        if (Boolean.parseBoolean(arguments[4])) {
+            builder.fixedVoters();
+        }
         try (var transport = NettyTransport.plaintext();
                 ZabNode node = builder.transport(transport).start();
                 BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {

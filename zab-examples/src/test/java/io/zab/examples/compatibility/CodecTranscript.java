@@ -75,7 +75,11 @@ public final class CodecTranscript implements BiFunction<Class<?>, Long, List<St
         try {
             return describe(call.call());
         } catch (Exception e) {
-            return e
+            // An application cannot name the classes of an internal package, and catches their superclass.
+            Class<?> type = e.getClass().getPackageName().equals("io.zab.codec")
+                    ? e.getClass().getSuperclass()
+                    : e.getClass();
+            return type.getName() + ": " + e.getMessage()
                     + (e.getCause() == null ? "" : ", caused by " + e.getCause().getClass());
         }
     }

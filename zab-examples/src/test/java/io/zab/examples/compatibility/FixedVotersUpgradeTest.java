@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Upgrades nodes of the last release's plain builder, which have fixed voters and speak only wire version 1. */
+/** Upgrades nodes of the last release with fixed voters, which speak only wire version 1, to the builder's defaults. */
 @Tag("long")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
@@ -50,8 +50,9 @@ class FixedVotersUpgradeTest extends ProcessUpgrade {
 
     @Override
     ChildJvm launch(int id, String classPath) throws IOException {
-        int limit = classPath.equals(CURRENT) ? NEW_LIMIT : OLD_LIMIT;
-        List<String> arguments = List.of("" + id, peers, "" + dataDir(id), "" + limit);
+        boolean old = !classPath.equals(CURRENT);
+        List<String> arguments =
+                List.of("" + id, peers, "" + dataDir(id), "" + (old ? OLD_LIMIT : NEW_LIMIT), "" + old);
         return new ChildJvm(classPath, BuilderNode.class.getName(), arguments, home(id).resolve("log"), true);
     }
 

@@ -2,14 +2,15 @@ package io.zab.examples.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.Applied;
+import io.zab.Codec;
+import io.zab.Mount;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Snapshot;
-import io.zab.StateMachine;
 import io.zab.Storage;
 import io.zab.Timeouts;
 import io.zab.Transaction;
+import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
 import io.zab.message.Message;
 import io.zab.recipes.Coordination;
@@ -50,15 +51,16 @@ class ImportPageTest {
     private final InMemoryNetwork network = new InMemoryNetwork();
     private final Map<Integer, CompletableFuture<Void>> lastSent = new ConcurrentHashMap<>();
     private final List<ZabNode> nodes = new ArrayList<>();
+    private final List<Mount<byte[], ?, ?>> mounts = new ArrayList<>();
     private volatile int slowNode;
 
-    private static void runImport(ZabNode node, List<byte[]> records) {
-        Queue<CompletableFuture<Applied>> inFlight = new ArrayDeque<>();
+    private static void runImport(Mount<byte[], ?, ?> mount, List<byte[]> records) {
+        Queue<CompletableFuture<?>> inFlight = new ArrayDeque<>();
         for (byte[] record : records) {
             if (inFlight.size() == 32) { // 32 records of 16 KiB
                 inFlight.remove().join();
             }
-            inFlight.add(node.propose(record));
+            inFlight.add(mount.propose(record));
         }
         inFlight.forEach(CompletableFuture::join);
     }
@@ -81,21 +83,24 @@ class ImportPageTest {
                 .orElseThrow();
         slowNode = (nodes.indexOf(leader) + 1) % 3 + 1;
 
-        runImport(leader, Collections.nCopies(RECORDS, new byte[RECORD_BYTES]));
+        runImport(mounts.get(nodes.indexOf(leader)), Collections.nCopies(RECORDS, new byte[RECORD_BYTES]));
 
-        nodes.forEach(node -> node.propose(new byte[0], Duration.ofMinutes(1)).join());
+        mounts.forEach(
+                mount -> mount.propose(new byte[0], Duration.ofMinutes(1)).join());
         assertThat(holds).allMatch(hold -> !hold.lost().isDone());
     }
 
     private Coordination start(int id) {
         Coordination recipes = Coordination.create();
+        var mount = Mount.of(1, "records", 1, Codec.bytes(), new Discarding());
+        mounts.add(mount);
         nodes.add(ZabNode.builder()
                 .id(id)
                 .peers("1=one:7400,2=two:7400,3=three:7400")
                 .storage(Storage.inMemory())
                 .transport(narrowed(network.transport(id)))
                 .timeouts(new Timeouts(Duration.ofMillis(100), Duration.ofMillis(3_000), Duration.ofMillis(2_700)))
-                .stateMachine(new Discarding())
+                .mount(mount)
                 .mount(recipes.mount())
                 .start());
         return recipes;
@@ -134,10 +139,10 @@ class ImportPageTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    private static final class Discarding implements StateMachine {
+    private static final class Discarding implements TypedStateMachine<byte[], Boolean> {
         @Override
-        public byte[] apply(Transaction transaction) {
-            return new byte[0];
+        public Boolean apply(byte[] record, Transaction transaction) {
+            return true;
         }
 
         @Override

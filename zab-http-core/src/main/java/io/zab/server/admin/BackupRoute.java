@@ -66,7 +66,11 @@ public final class BackupRoute implements RouteTable {
         if (!busy.compareAndSet(false, true)) {
             return refuse(503, "This node is sending another backup. Retry when it is done, or use another node");
         }
-        Path file = temporaryDirectory.resolve("zab-backup-" + UUID.randomUUID());
+        // A node whose data directory was deleted may hold the last copy of the state.
+        Path directory = Files.isDirectory(temporaryDirectory)
+                ? temporaryDirectory
+                : Path.of(System.getProperty("java.io.tmpdir"));
+        Path file = directory.resolve("zab-backup-" + UUID.randomUUID());
         return new ClusterOperations(node, request.actor())
                 .backup(file, timeout)
                 .thenApplyAsync(zxid -> stream(file, zxid), threads)

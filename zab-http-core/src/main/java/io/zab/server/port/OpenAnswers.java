@@ -27,7 +27,7 @@ final class OpenAnswers {
         return new NodeHealth(
                 fixed(full.live(), "zab is running", "zab has stopped, or is blocked"),
                 fixed(full.ready(), "zab is ready", "zab is not ready"),
-                fixed(full.safeToRestart(), "no quorum depends on this process", "a restart is not safe now"));
+                fixed(full.safeToRestart(), "the others can do without this process now", "a restart is not safe now"));
     }
 
     private static Check fixed(Check check, String passed, String failed) {

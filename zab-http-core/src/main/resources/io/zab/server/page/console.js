@@ -127,7 +127,7 @@ function showPage(page) {
   byId('console-denied').lastElementChild.hidden = !authorization().Authorization;
   setText(byId('console-denied').firstElementChild, `Some actions are disabled. ${[...reasons].join(' ')}`);
   setText(byId('console-empty'), page.total > 0 ? '' : byId('filter').value ? 'Nothing matches.' : 'There are none.');
-  setText(byId('console-range'), `Page ${cursors.length} · ${page.entries.length} of ${count(page.total)}`);
+  setText(byId('console-range'), `Page ${cursors.length} · ${page.entries.length} of ${count(page.total)} entries`);
   byId('previous').ariaDisabled = String(cursors.length === 1);
   byId('next').ariaDisabled = String(nextCursor === null);
 }

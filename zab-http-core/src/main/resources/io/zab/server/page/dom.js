@@ -38,10 +38,13 @@ export function onPress(button, action) {
 
 const shown = new WeakMap();
 
-/** Replaces the children of target with the result of build(), unless data is the same as last time. */
+/**
+ * Replaces the children of target with the result of build(), unless data is the same as last time. A pressed button stays until
+ * a later call, or its click would be lost.
+ */
 export function update(target, data, build) {
   const key = JSON.stringify(data);
-  if (shown.get(target) !== key) {
+  if (shown.get(target) !== key && !target.querySelector('button:active')) {
     shown.set(target, key);
     target.replaceChildren(...build());
   }

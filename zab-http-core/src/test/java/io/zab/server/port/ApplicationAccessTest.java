@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an application's port gives to a caller with a token and without one. */
@@ -168,6 +170,19 @@ class ApplicationAccessTest {
                 .hasSize(3)
                 .doesNotHaveDuplicates()
                 .anyMatch(line -> line.contains("queue=\"shop:emails\""));
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "cannot move open files")
+    void nodeWhoseDataDirectoryIsGoneStillSendsABackup() throws Exception {
+        app.withTokens().start();
+        app.zab.config().as(TextCodecs.strings()).put("guest", SECRET).get(60, SECONDS);
+        Files.move(app.directory.resolve("data"), app.directory.resolve("gone"));
+
+        Reply backup = app.ask("POST /backup?timeout=50000", OPERATOR);
+
+        assertThat(backup.status()).as(backup.body()).isEqualTo(200);
+        assertThat(app.directory.resolve("data")).doesNotExist();
     }
 
     @Test

@@ -31,8 +31,7 @@ final class TransferCommand extends LeaderCommand {
     protected int run() throws Exception {
         Answer answer = postToLeader(
                 LeaderRoute.PATH + "?" + query(),
-                "The leadership was not transferred: only the leader can transfer it (an application calls"
-                        + " ZabNode.transferLeadership)",
+                "The leadership was not transferred: only the leader can transfer it",
                 "The members command shows the leader");
         if (answer.status() == 404) {
             throw new CommandFailed(ExitStatus.FAILED, "The node runs a version without this command. Upgrade it");

@@ -145,6 +145,15 @@ public final class Browser implements AutoCloseable {
         }
     }
 
+    /** Keeps the pointer's button down on an element until the action has ended. */
+    public void clickSlowly(String selector, Runnable meanwhile) {
+        new Actions(driver)
+                .clickAndHold(driver.findElement(By.cssSelector(selector)))
+                .perform();
+        meanwhile.run();
+        new Actions(driver).release().perform();
+    }
+
     public void press(CharSequence key) {
         new Actions(driver).sendKeys(key).perform();
     }

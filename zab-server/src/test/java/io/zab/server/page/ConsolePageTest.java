@@ -101,6 +101,30 @@ class ConsolePageTest {
     }
 
     @Test
+    void clickCountsIfItsRowChangesWhileTheButtonIsDown() throws Exception {
+        try (Browser started = new Browser();
+                ServedCluster cluster = new ServedCluster(1);
+                NodePage page = new NodePage(
+                        cluster.nodes().node(1), cluster.nodes().get(1).zab());
+                HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0))) {
+            var settings = cluster.nodes().get(1).zab().config().as(TextCodecs.strings());
+            settings.put("a", "first").join();
+            server.serve(page.routes().or(cluster.recipes(1)));
+            started.open(URI.create("http://127.0.0.1:" + server.address().getPort() + "/#settings?"));
+            started.awaitText("#console-list tr", "first");
+
+            started.clickSlowly("#console-list tbody button", () -> {
+                settings.put("a", "second").join();
+                settings.put("b", "other").join();
+                started.awaitText("#console-range", "2 of 2");
+            });
+
+            started.awaitText("dialog[open]", "Cancel");
+            started.awaitText("#console-list tr", "second");
+        }
+    }
+
+    @Test
     void operatorFinishesAnUpgrade(@TempDir Path directory) throws Exception {
         Properties settings = new Properties();
         settings.putAll(Map.of("zab.standalone", true, "zab.data-dir", directory, "zab.hold-upgrades", true));
