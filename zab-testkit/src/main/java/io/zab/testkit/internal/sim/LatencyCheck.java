@@ -3,13 +3,15 @@ package io.zab.testkit.internal.sim;
 import io.zab.testkit.internal.model.Violation;
 
 /**
- * Checks L2: in a healthy cluster, a request waits only for messages and disks, never for a timer. It must be applied
- * everywhere before a heartbeat could have announced the commit. Checked only if latencies are much shorter than the
- * heartbeat interval.
+ * Checks L2: in a healthy cluster, a request waits only for messages and disks, never for a timer. The other
+ * peers may apply it 2 ms later (rule R3), which is before a heartbeat could have announced the commit. Checked only if
+ * latencies are much shorter than the heartbeat interval.
  */
 final class LatencyCheck {
     /** The maximum extra delay of a message, in quarters of the jitter. */
     private static final int QUARTERS_MAX = 7;
+
+    private static final long BYSTANDER_NANOS = 2_000_000;
 
     private final SimCluster simulation;
     private final Options options;
@@ -48,12 +50,13 @@ final class LatencyCheck {
         long begun = simulation.now();
         while (!request.isApplied() || !read.hasRun() || state.unmet(LivenessGoal.APPLIED) != null) {
             long passed = simulation.now() - begun;
-            if (passed > nanos()) {
+            long limit = request.isApplied() && read.hasRun() ? nanos() + BYSTANDER_NANOS : nanos();
+            if (passed > limit) {
                 throw new Violation(
                         "LatencyCheck",
                         "L2",
                         request + " is not applied everywhere, or " + read + " has not run, after " + passed / 1000
-                                + " us; only waiting for a timer can exceed " + nanos() / 1000
+                                + " us; only waiting for a timer can exceed " + limit / 1000
                                 + " us: " + state.describeAll());
             }
             if (!simulation.stepLiveness(until)) {
