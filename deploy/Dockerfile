@@ -1,5 +1,5 @@
 # Build the archive, and then: docker build -t zab:local -f deploy/Dockerfile zab-server/target
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 ADD zab.tar.gz /opt/
 RUN install -d -o 1000 -g 1000 /data /backups
 ENV PATH=/opt/zab/bin:$PATH

@@ -18,7 +18,7 @@ jobs:
           - name: explore
             command: zab-testkit/explore.sh 7200
           - name: full
-            command: JDK25_HOME=$JAVA_HOME_25_X64 .ci/full
+            command: .ci/full
           # Each mutant runs once a week.
           - name: mutants
             command: zab-testkit/mutants/count.sh --slice="$(date -u +%u)/7"
@@ -32,14 +32,18 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # The last one is the default.
-          java-version: |
-            25
-            17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       # Without these programs, .ci/full skips the site, Windows and some of the shipped files.
       - if: matrix.name == 'full'
         uses: mamba-org/setup-micromamba@v2
+      - if: matrix.name == 'full'
+        uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - if: matrix.name == 'full'
         run: |
           sudo apt-get update

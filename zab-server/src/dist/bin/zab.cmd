@@ -8,10 +8,10 @@ set _ZAB_JAVA=%JAVA_HOME:"=%
 set "_ZAB_JAVA=%_ZAB_JAVA%\bin\java.exe"
 
 :check
-rem A dry run only loads the main class, which fails before Java 17.
+rem A dry run only loads the main class, which fails before Java 25.
 "%_ZAB_JAVA%" --dry-run -jar "%~dp0..\lib\zab-server.jar" >nul 2>&1
 if not errorlevel 1 goto run
-echo zab needs Java 17 or newer, but "%_ZAB_JAVA%" is missing or cannot load zab. Install it, and set JAVA_HOME to its directory. 1>&2
+echo zab needs Java 25 or newer, but "%_ZAB_JAVA%" is missing or cannot load zab. Install it, and set JAVA_HOME to its directory. 1>&2
 exit /b 1
 
 :run

@@ -245,12 +245,10 @@ class MethodSettingsTest {
     }
 
     @Test
-    void callsUseVirtualThreadsIfTheJdkHasThem() {
-        boolean supported = Runtime.version().feature() >= 21;
-        both(() -> events.add(supported
-                        && (boolean) Thread.class.getMethod("isVirtual").invoke(Thread.currentThread())))
+    void callsUseVirtualThreadsIfSpringDoes() {
+        both(() -> events.add(Thread.currentThread().isVirtual()))
                 .withPropertyValues("spring.threads.virtual.enabled=true")
-                .run(context -> assertThat(eventsOfBoth(context)).containsOnly(supported));
+                .run(context -> assertThat(eventsOfBoth(context)).containsOnly(true));
     }
 
     @Test

@@ -42,11 +42,10 @@ class TrimmedRuntimeTest {
     }
 
     @Test
-    void tlsRunsAsAModuleWithTheJdksEllipticCurves() throws Exception {
+    void tlsNeedsNoFurtherJdkModule() throws Exception {
         Tls.createSharedKey(directory.resolve("cluster.key"));
-        String curves = Runtime.version().feature() < 22 ? ",jdk.crypto.ec" : "";
 
-        assertThat(runAsModules("tls", "io.zab.recipes,io.zab.transport.netty" + curves))
+        assertThat(runAsModules("tls", "io.zab.recipes,io.zab.transport.netty"))
                 .contains("received greeting", "core module: io.zab");
     }
 

@@ -21,17 +21,10 @@ public record Terminal(PrintStream out, PrintStream err) {
     }
 
     /** Returns the console if both stdin and stdout are a terminal. */
-    @SuppressWarnings("SystemConsoleNull") // It is null without a terminal, except on JDK 22 to 24.
+    @SuppressWarnings("SystemConsoleNull") // It is null without a terminal.
     public static @Nullable Console console() {
         Console console = System.console();
-        try {
-            return console != null
-                            && (Boolean) Console.class.getMethod("isTerminal").invoke(console)
-                    ? console
-                    : null;
-        } catch (ReflectiveOperationException beforeJdk22) {
-            return console;
-        }
+        return console != null && console.isTerminal() ? console : null;
     }
 
     /** Returns the encoding of this process's output. A terminal without a locale reports ASCII, which says nothing. */

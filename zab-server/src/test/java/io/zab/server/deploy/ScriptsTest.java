@@ -54,7 +54,7 @@ class ScriptsTest {
 
     @Test
     void onlyShortCommandsLimitTheCompiler() throws Exception {
-        fakeJava("17.0.2");
+        fakeJava("25.0.2");
 
         assertThat(zab.sh(0, "JAVA_HOME='a jdk' zab status")).contains("TieredStopAtLevel");
         for (String command : List.of("node", "start --json", "zookeeper serve zoo.cfg")) {
@@ -64,11 +64,11 @@ class ScriptsTest {
 
     @Test
     void launcherRefusesAMissingOrOldJava() throws Exception {
-        assertThat(zab.sh(1, "JAVA_HOME='a jdk' zab")).contains("needs Java 17", "has no bin/java");
+        assertThat(zab.sh(1, "JAVA_HOME='a jdk' zab")).contains("needs Java 25", "has no bin/java");
         fakeJava("1.8.0_402");
         assertThat(zab.sh(1, "JAVA_HOME='a jdk' zab")).contains("is version 1.8.0_402");
-        Files.writeString(directory.resolve("a jdk/release"), "JAVA_VERSION=\"11.0.2\"\n");
-        assertThat(zab.sh(1, "JAVA_HOME='a jdk' zab")).contains("is version 11.0.2");
+        Files.writeString(directory.resolve("a jdk/release"), "JAVA_VERSION=\"24.0.2\"\n");
+        assertThat(zab.sh(1, "JAVA_HOME='a jdk' zab")).contains("is version 24.0.2");
     }
 
     @Test

@@ -68,8 +68,8 @@ public final class MutatedClasses implements AutoCloseable {
                 root.resolve("zab-recipes/src/main/java").toString(),
                 root.resolve("zab-sqlite/src/main/java").toString(),
                 root.resolve("zab-zookeeper/src/main/java").toString());
-        List<String> options = List.of(
-                "-proc:none", "-nowarn", "-implicit:none", "--release=17", "-cp", visible, "-d", work.toString());
+        List<String> options =
+                List.of("-proc:none", "-nowarn", "-implicit:none", "-cp", visible, "-d", work.toString());
         if (!compiler.getTask(problems, null, null, options, null, sources).call()) {
             throw new IllegalStateException("Cannot compile mutant " + mutant.name() + ": " + problems);
         }

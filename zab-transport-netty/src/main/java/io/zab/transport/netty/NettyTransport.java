@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * each node has two more threads, for handshakes and for reloading its keys. With {@link Builder#sharePort}, nodes of
  * different clusters may also share a port.
  *
- * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. On JDK 24 and
- * later, pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
+ * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. Pass
+ * {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
  */
 public final class NettyTransport implements Transport {
     private static final long HANDSHAKE_MILLIS = 2_000;

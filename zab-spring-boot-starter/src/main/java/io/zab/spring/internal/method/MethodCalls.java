@@ -24,7 +24,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.TaskDecorator;
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.util.ReflectionUtils;
 
 /** Applies the application's shutdown timeout, threads, decorators and observations to the annotated methods. */
@@ -40,8 +39,7 @@ final class MethodCalls {
 
     MethodCalls(ApplicationContext context) {
         shutdownTimeout = shutdownTimeout(context.getEnvironment());
-        virtual = Runtime.version().feature() >= 21
-                && context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false);
+        virtual = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false);
         loader = context.getClassLoader();
         observations = context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
         ObjectProvider<TaskDecorator> beans = context.getBeanProvider(TaskDecorator.class);
@@ -88,7 +86,7 @@ final class MethodCalls {
     }
 
     private static ThreadFactory virtualThreads(String name) {
-        return new VirtualThreadTaskExecutor("zab-" + name + "-").getVirtualThreadFactory();
+        return Thread.ofVirtual().name("zab-" + name + "-", 0).factory();
     }
 
     /** Calls the method, and throws what it throws even if a decorator catches that or uses another thread. */

@@ -4,9 +4,9 @@ import io.zab.zookeeper.internal.auth.Credentials;
 import io.zab.zookeeper.internal.auth.PrincipalNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -52,15 +52,14 @@ public final class KerberosService {
         }
     }
 
-    @SuppressWarnings("removal") // Java 17 lacks Subject.callAs.
     public Credentials.Mechanism mechanism(PrincipalNames names) {
         // The JDK would look up a host name. The keytab is bound to the principal, so it accepts no other.
-        PrivilegedExceptionAction<SaslServer> create =
+        Callable<SaslServer> create =
                 () -> Sasl.createSaslServer("GSSAPI", service, null, null, callbacks -> authorize(callbacks, names));
         return () -> {
             try {
-                return Subject.doAs(subject, create);
-            } catch (PrivilegedActionException e) {
+                return Subject.callAs(subject, create);
+            } catch (CompletionException e) {
                 throw new SaslException("the keytab is unusable", e.getCause());
             }
         };
