@@ -130,6 +130,7 @@ final class NodeOptions {
      *
      * @throws StartException if any are invalid; the message lists all errors
      */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     NodeConfig toConfig() {
         List<String> problems = new ArrayList<>();
         SortedMap<PeerId, PeerAddress> addresses = checkPeers(problems);

@@ -36,6 +36,7 @@ class ViewLifecycleTest {
         volatile Runnable onFailedWrite = () -> {};
 
         @Override
+        @SuppressWarnings("LoopConditionChecker") // The loop ends when a write fails.
         public synchronized Snapshot snapshot() {
             onSnapshot.run();
             Snapshot lines = super.snapshot();

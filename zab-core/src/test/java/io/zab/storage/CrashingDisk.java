@@ -58,6 +58,7 @@ final class CrashingDisk implements Disk {
             dirty.clear();
         }
 
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         void sync() {
             byte[] newest = newest();
             byte[] synced = newest;

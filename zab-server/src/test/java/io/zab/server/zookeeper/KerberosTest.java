@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
@@ -120,7 +119,7 @@ class KerberosTest {
         SaslServer server = new KerberosService(Kdc.SERVICE, kdc.keytab)
                 .mechanism(new PrincipalNames("DEFAULT", false, false))
                 .begin();
-        return Subject.doAs(kdc.logIn("alice"), (PrivilegedExceptionAction<String>) () -> {
+        return Subject.callAs(kdc.logIn("alice"), () -> {
             SaslClient client = Sasl.createSaslClient(new String[] {"GSSAPI"}, actAs, "zookeeper", host, null, null);
             for (byte[] token = new byte[0]; !server.isComplete(); ) {
                 token = server.evaluateResponse(client.evaluateChallenge(token));

@@ -40,6 +40,7 @@ public final class CapturedState {
     private final Consumer<byte[]> onReordered;
 
     /** Captures the state machine's digest, and its fields if that digest is its snapshot. A database is also compared by its snapshot. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     public CapturedState(Replica replica, ReorderWarning warning) {
         restorable = Bytes.written(replica.snapshot().get());
         byte[] written = contentsOf(replica, restorable);

@@ -395,6 +395,7 @@ class TestClusterTest {
         assertThat(threadsIn(group)).isSubsetOf("test");
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private static List<String> threadsIn(ThreadGroup group) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getThreadGroup() == group)

@@ -76,6 +76,7 @@ public final class Pipe implements Link {
     }
 
     /** Returns whether anything arrived. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     public boolean deliver() {
         byte[] frame = held ? null : frames.poll();
         if (frame == null) {

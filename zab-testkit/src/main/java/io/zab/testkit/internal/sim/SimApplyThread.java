@@ -312,6 +312,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
      * Waits for the replacement snapshot. The runtime gives up after ten seconds; the simulator fails only if the model
      * shows corruption.
      */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private void awaitLater(IOException e) {
         environment.schedule(process, Environment.Work.SNAPSHOT, () -> {
             if (unopened == e && model.corrupt()) {

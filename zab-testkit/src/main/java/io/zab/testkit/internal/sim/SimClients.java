@@ -210,6 +210,7 @@ public final class SimClients {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void transferred(TransferRequest transfer, @Nullable String why) {
         if (!transfers.removeIf(each -> each == transfer)) {
             throw new Violation("L2", "core", model + " completed a leadership transfer twice: " + transfer);

@@ -79,6 +79,7 @@ public final class SimCluster implements Environment {
         this(options, workload, trace, kept, false);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private SimCluster(Options options, Workload workload, @Nullable PrintStream trace, int kept, boolean quorumLoss) {
         this.workload = workload;
         this.history = workload == Workload.REGISTERS ? new ClientHistory() : null;

@@ -105,6 +105,7 @@ final class Copier {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private Object built(Object from, ClassLayout layout) {
         if (layout.fields.length == 0) {
             return from;
@@ -148,6 +149,7 @@ final class Copier {
         return to;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private Object unmodifiable(Collection<?> from) {
         List<Object> to = new ArrayList<>(from.size());
         boolean changed = false;
@@ -159,6 +161,7 @@ final class Copier {
         return changed ? List.copyOf(to) : from;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private Object map(Map<?, ?> from) {
         Map<Object, Object> to;
         if (from instanceof SortedMap<?, ?>) {
