@@ -108,11 +108,11 @@ public final class OnePeer implements Effects {
 
     public OnePeer(
             int self, int size, Recovered recovered, PeerSettings.Limits limits, int level, IdentitySettings identity) {
-        this(self, size, recovered, limits, level, identity, DriverSettings.NONE);
+        this(self, size, recovered, limits, level, identity, DriverSettings.NONE, TIMINGS);
     }
 
     public OnePeer(int self, int size, Recovered recovered, int level, DriverSettings driver) {
-        this(self, size, recovered, PeerSettings.Limits.defaults(), level, IdentitySettings.NONE, driver);
+        this(self, size, recovered, PeerSettings.Limits.defaults(), level, IdentitySettings.NONE, driver, TIMINGS);
     }
 
     public OnePeer(
@@ -122,14 +122,15 @@ public final class OnePeer implements Effects {
             PeerSettings.Limits limits,
             int level,
             IdentitySettings identity,
-            DriverSettings driver) {
+            DriverSettings driver,
+            PeerSettings.Timings timings) {
         this.level = level;
         this.self = self;
         for (int i = 1; i <= size; i++) {
             voters.add(PeerId.of(i));
         }
         PeerSettings settings =
-                new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, TIMINGS, limits, level, identity);
+                new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, timings, limits, level, identity);
         peer = new Peer(settings, driver, recovered, this, new SplittableRandom(1));
         peer.start(now);
         round(1);

@@ -29,12 +29,12 @@ public final class SteadyPeers {
     private SteadyPeers() {}
 
     public static OnePeer leader() {
-        return leader(PeerSettings.Limits.defaults());
+        return leader(PeerSettings.Limits.defaults(), OnePeer.TIMINGS);
     }
 
-    public static OnePeer leader(PeerSettings.Limits limits) {
-        OnePeer leader =
-                new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), limits, 2, IdentitySettings.NONE, DRIVER);
+    public static OnePeer leader(PeerSettings.Limits limits, PeerSettings.Timings timings) {
+        OnePeer leader = new OnePeer(
+                3, 3, formed(3, 3, promise(1, 3), "1:5"), limits, 2, IdentitySettings.NONE, DRIVER, timings);
         leader.established(range("1:5"), 1, 2).answer(log());
         leader.appliedUpTo("2:0", null).round(1);
         acknowledge(acknowledge(leader.durable(), 1), 2).round(1);

@@ -32,8 +32,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a node stops after a failure, every pending future fails with a documented exception. */
@@ -84,7 +82,6 @@ class StoppedByItselfTest {
     }
 
     @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "renames a folder that holds open files")
     void storageFailureOnLeaderFailsAllFutures() throws Exception {
         Timeouts longTimeouts = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (RuntimeCluster cluster = new RuntimeCluster("storage", 3)) {
@@ -108,8 +105,12 @@ class StoppedByItselfTest {
             assertNothingIsAnswered();
             assertThat(transfer).isNotDone();
 
-            // Without the folder, the next segment cannot be created.
-            Files.move(directory(id).resolve("log"), root.resolve("moved"));
+            // A folder has the next segment's name, wherever that segment begins.
+            for (int records = 0; records < 20; records++) {
+                Files.createDirectory(directory(id)
+                        .resolve(
+                                "log/%016x-1.log".formatted(before.plus(records).value())));
+            }
             while (leader.status().failure() == null) {
                 Zxid end = leader.status().lastZxid();
                 requests.add(leader.propose(new byte[20_000], LONG));

@@ -336,15 +336,19 @@ class MethodSettingsTest {
                 .run(context -> {
                     assertThat(eventsOfBoth(context)).containsOnly("ran");
                     Zab zab = context.getBean(Zab.class);
-                    zab.finishBackgroundWork();
-                    assertThat(zab.queue("queue", Codec.bytes()).stats().get().dead())
-                            .isZero();
-                    assertThat(zab.jobControl("job")
-                                    .status()
-                                    .get()
-                                    .orElseThrow()
-                                    .runs(JobStatus.Outcome.SUCCEEDED))
-                            .isOne();
+                    await(
+                            "the run has succeeded",
+                            () -> zab.jobControl("job")
+                                            .status()
+                                            .get()
+                                            .orElseThrow()
+                                            .runs(JobStatus.Outcome.SUCCEEDED)
+                                    == 1);
+                    var queue = zab.queue("queue", Codec.bytes());
+                    await(
+                            "the message is acknowledged",
+                            () -> queue.stats().get().leased() == 0);
+                    assertThat(queue.stats().get().dead()).isZero();
                 });
     }
 

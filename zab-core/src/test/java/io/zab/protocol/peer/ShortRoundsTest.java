@@ -20,6 +20,7 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.TestChange;
 import io.zab.protocol.history.HistoryTest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -73,6 +74,18 @@ class ShortRoundsTest {
         assertThat(follower.shortRoundIfSteady(9_900)).isTrue();
         assertThat(follower.shortRoundIfSteady(100)).isFalse();
         assertThat(follower.shortRoundIfSteady(100)).isTrue();
+    }
+
+    @Test
+    void fullRoundRunsEveryTenMillisecondsWithALongHeartbeat() {
+        Duration second = Duration.ofSeconds(1);
+        Duration minute = Duration.ofMinutes(1);
+        OnePeer leader = leader(
+                PeerSettings.Limits.defaults(),
+                new PeerSettings.Timings(second, minute, minute, minute, minute, minute, second, minute, minute));
+
+        assertThat(leader.shortRoundIfSteady(9_900)).isTrue();
+        assertThat(leader.shortRoundIfSteady(100)).isFalse();
     }
 
     @Test
@@ -157,7 +170,9 @@ class ShortRoundsTest {
     @Test
     void leaderEndsAnExhaustedEpochWithItsLastCommit() {
         int bytes = 1 << 20;
-        OnePeer leader = leader(new PeerSettings.Limits(bytes, bytes, bytes, bytes, bytes, bytes, bytes, 1024, 100, 1));
+        OnePeer leader = leader(
+                new PeerSettings.Limits(bytes, bytes, bytes, bytes, bytes, bytes, bytes, 1024, 100, 1),
+                OnePeer.TIMINGS);
         leader.propose("last");
         leader.shortRoundIfSteady(SOON_MICROS);
 

@@ -31,7 +31,8 @@ final class TransferCommand extends LeaderCommand {
     protected int run() throws Exception {
         Answer answer = postToLeader(
                 LeaderRoute.PATH + "?" + query(),
-                "The leadership was not transferred: only the leader can transfer it",
+                "The leadership was not transferred: only the leader can transfer it (a service without the operator's"
+                        + " port calls ZabNode.transferLeadership)",
                 "The members command shows the leader");
         if (answer.status() == 404) {
             throw new CommandFailed(ExitStatus.FAILED, "The node runs a version without this command. Upgrade it");
