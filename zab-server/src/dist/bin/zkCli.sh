@@ -17,4 +17,4 @@ set +eu -f
 
 # shellcheck disable=SC2086 # The flags are lists of words.
 exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 "-Xmx${ZK_CLIENT_HEAP:-256}m" $CLIENT_JVMFLAGS $JVMFLAGS \
-  -cp "$home/lib/zab-server.jar" org.apache.zookeeper.ZooKeeperMain "$@"
+  --enable-native-access=ALL-UNNAMED -cp "$home/lib/zab-server.jar" org.apache.zookeeper.ZooKeeperMain "$@"

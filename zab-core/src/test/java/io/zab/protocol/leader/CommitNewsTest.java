@@ -128,18 +128,19 @@ class CommitNewsTest {
     }
 
     @Test
-    void distantFollowersGetTheLeadersAckWithoutWriting() {
+    void distantFollowerGetsTheLeadersAckWithoutWriting() {
         for (int i = 0; i < 3; i++) {
             List<Message.Heartbeat> heartbeats = leader.round(100).sentTo(1, Message.Heartbeat.class);
             long sequence = heartbeats.get(heartbeats.size() - 1).sequence();
-            leader.round(20)
+            leader.round(1)
                     .receive(1, new Message.HeartbeatAck(1, EPOCH, sequence, 0))
+                    .round(19)
                     .receive(2, new Message.HeartbeatAck(2, EPOCH, sequence, 0));
         }
         leader.round(100).propose("a");
 
         leader.round(0).durable();
 
-        assertThat(leader.sent(Message.Ack.class)).hasSize(2);
+        assertThat(leader.sent(Message.Ack.class)).containsExactly(new Message.Ack(2, EPOCH, FIRST));
     }
 }

@@ -6,7 +6,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Security;
 import java.security.Signature;
 import java.security.interfaces.RSAKey;
 import java.security.spec.MGF1ParameterSpec;
@@ -38,9 +37,7 @@ final class PrivateKeys {
 
     /** Returns a sentence that lists the supported keys. */
     static String supported() {
-        return Security.getProviders("KeyFactory.EC") == null
-                ? "This Java runtime supports no elliptic curves: add the module jdk.crypto.ec"
-                : "Use RSA, EdDSA, or EC on the named curve P-256, P-384 or P-521";
+        return "Use RSA, EdDSA, or EC on the named curve P-256, P-384 or P-521";
     }
 
     /** Decodes an unencrypted key in PKCS#8, PKCS#1 or SEC1 form. Returns null for anything else. */
