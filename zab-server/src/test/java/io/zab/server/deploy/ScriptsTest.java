@@ -42,7 +42,7 @@ class ScriptsTest {
 
     @Test
     void launcherFollowsLinksAndPassesArgumentsUnchanged() throws Exception {
-        fakeJava("21-ea");
+        fakeJava("26-ea");
         String output = zab.sh(0, """
                 mkdir links && ln -s '../zab home/bin/zab' links/a && ln -s "$PWD/links/a" b
                 JAVA_HOME='a jdk' ZAB_JAVA_OPTS='-Xmx1g *' ./b put 'a  b' '' '$HOME'
@@ -135,7 +135,7 @@ class ScriptsTest {
     @Test
     void zkServerPrintsACommandThatAShellCanRun() throws Exception {
         writeZooCfg("");
-        fakeJava("17");
+        fakeJava("25");
 
         assertThat(zab.sh(0, "line=$(zkServer.sh print-cmd) && JAVA_HOME='a jdk' bash -c \"$line\""))
                 .contains("[-Xmx1000m]", "[zookeeper][serve]", "zab home/conf/zoo.cfg]");
@@ -224,7 +224,7 @@ class ScriptsTest {
     @Test
     void zkServerPassesOptionsOn() throws Exception {
         writeZooCfg("");
-        fakeJava("17");
+        fakeJava("25");
 
         for (String file : List.of("", "zoo.cfg")) {
             assertThat(zab.sh(0, "JAVA_HOME='a jdk' zkServer.sh start-foreground " + file + " --import 'a b'"))
