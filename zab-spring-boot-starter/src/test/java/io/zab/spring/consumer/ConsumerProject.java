@@ -81,6 +81,11 @@ final class ConsumerProject {
         return repository.resolve(group).resolve(Path.of(artifact, version, artifact + "-" + version + suffix));
     }
 
+    /** Returns the jar in the build folder from which it was installed. */
+    Path built(String artifact) {
+        return directory.resolve(Path.of("zab", artifact, "target", artifact + "-" + version + ".jar"));
+    }
+
     Path target(String application) {
         return directory.resolve(Path.of("consumer", application, "target"));
     }
@@ -125,6 +130,7 @@ final class ConsumerProject {
         Path copy = directory.resolve("zab");
         copy(ROOT.resolve("pom.xml"), copy.resolve("pom.xml"));
         copy(ROOT.resolve("LICENSE"), copy.resolve("LICENSE"));
+        copy(ROOT.resolve(".mvn/maven.config"), copy.resolve(".mvn/maven.config"));
         for (Path module : list(ROOT)) {
             String name = module.getFileName().toString();
             if (Files.exists(module.resolve("pom.xml"))) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,6 +41,17 @@ class HttpJarTest {
         if (project != null) {
             project.unlinkRepository();
         }
+    }
+
+    @Test
+    void installedJarStaysIntactWhenALaterBuildOverwritesTheBuiltOne() throws IOException {
+        Path installed = project.installed("zab-http", ".jar");
+        long size = Files.size(installed);
+
+        // The jar plugin writes into the existing file, before the libraries are bundled again.
+        Files.write(project.built("zab-http"), new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+
+        assertThat(installed).hasSize(size);
     }
 
     @Test
