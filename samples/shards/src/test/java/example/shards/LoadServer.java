@@ -60,9 +60,17 @@ public final class LoadServer {
     /** Sends all writes without waiting, and returns how many were rejected as too many. */
     private static CompletableFuture<Integer> burst(Shards shards, int writesPerShard, int bytes) {
         List<CompletableFuture<Boolean>> writes = new ArrayList<>();
+        // On a busy machine, this thread may write no faster than the shards apply. So they first apply nothing, until
+        // each has been offered twice the 2 MiB that it admits.
+        var resume = new CompletableFuture<Boolean>();
+        shards.open.values().forEach(shard -> shard.table().readLocal(table -> resume.join()));
         for (int i = 0; i < writesPerShard; i++) {
+            if ((long) i * bytes >= 4 * Groups.MIB) {
+                resume.complete(true);
+            }
             shards.open.keySet().forEach(prefix -> writes.add(shards.put(prefix + "/burst", "x".repeat(bytes))));
         }
+        resume.complete(true);
         int rejected = 0;
         for (CompletableFuture<Boolean> write : writes) {
             try {
