@@ -4,6 +4,7 @@ import static io.zab.transport.netty.DynamicPeers.plaintext;
 import static io.zab.transport.netty.TlsPeers.exchange;
 import static io.zab.transport.netty.TlsPeers.reported;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.PeerId;
@@ -150,6 +151,40 @@ class SharedPortTest {
             }
         }
         assertThat(peers.logged("WARN")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void passingAConnectionOnWithinOneLoopDoesNotDisturbABusyLink(boolean epoll) throws IOException {
+        NettyTransport one = plaintext().epoll(epoll).sharePort().threads(1).build();
+        transports.add(one);
+        TestPeer busy = open(one, hello(1, "busy", 1), 1);
+        List<TestPeer> listening = openGroups(one, 1);
+        byte[] message = Wiring.bytes(List.of(SampleMessages.ordinary(1)));
+
+        try (RawPeer sender = new RawPeer(peers.address(1)).link(hello(2, "busy", 1), 1)) {
+            busy.link(2);
+            // Each message causes the next, so this socket is readable whenever the loop runs a task.
+            busy.onEvent(event -> {
+                if (event instanceof LinkEvent.Received) {
+                    assertThatNoException().isThrownBy(() -> sender.send(message));
+                }
+            });
+            sender.send(message);
+            for (int i = 0; i < GROUPS; i++) {
+                try (RawPeer caller = new RawPeer(peers.address(1)).hello(hello(2, "c" + i, 1), 1)) {
+                    caller.readPreface();
+                    caller.read();
+                    busy.atLeast(busy.all(LinkEvent.Received.class).size() + 2, LinkEvent.Received.class);
+                    caller.ready();
+                    listening.get(i).link(2);
+                }
+            }
+            busy.close();
+        }
+
+        busy.check();
+        assertThat(peers.logged("Selector")).isEmpty();
     }
 
     @Test
