@@ -193,6 +193,7 @@ public final class Demo {
         Instant restarted = Instant.now();
         victim.start();
         NodeView leader = cluster.awaitAllReady(READY);
+        victim.serves();
         long millis = Duration.between(restarted, Instant.now()).toMillis();
         say("node " + victim.id() + " restarted and was ready after " + millis + " ms"
                 + describeSync(victim, leader, restarted));

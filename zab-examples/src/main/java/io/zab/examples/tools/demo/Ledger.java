@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class Ledger {
     private final LongAdder writes = new LongAdder();
     private final LongAdder sentElsewhere = new LongAdder();
+    private final LongAdder refusedWithoutKill = new LongAdder();
     private final Map<String, Zxid> acknowledged = new ConcurrentHashMap<>();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Map<String, Unknown> unknown = new ConcurrentHashMap<>();
@@ -22,10 +23,13 @@ final class Ledger {
         acknowledged.put(key, zxid);
     }
 
-    /** Records a write that a node reported as definitely not applied. */
-    void refused(String key) {
+    /** Records a write that a node reported as definitely not applied. That is expected of a killed node that starts. */
+    void refused(String key, boolean afterKill) {
         writes.increment();
         refused.add(key);
+        if (!afterKill) {
+            refusedWithoutKill.increment();
+        }
     }
 
     /** Records a write that a closing node rejected and that is retried on another node with the same key. */
@@ -48,9 +52,9 @@ final class Ledger {
         return sentElsewhere.sum();
     }
 
-    /** Returns the number of failed writes, excluding those retried on another node or interrupted by a kill. */
+    /** Returns the number of failed writes, excluding those retried on another node or explained by a kill. */
     int failed() {
-        return refused.size() + unknowns().notKilled().size();
+        return refusedWithoutKill.intValue() + unknowns().notKilled().size();
     }
 
     Map<String, Zxid> acknowledged() {

@@ -33,6 +33,7 @@ final class NodeProcess {
     private List<String> tlsOptions = List.of();
     private volatile boolean doomed;
     private volatile boolean closing;
+    private volatile boolean recovering;
     private volatile @Nullable Process process;
     private volatile @Nullable Suspension suspension;
 
@@ -151,6 +152,7 @@ final class NodeProcess {
     /** Kills the process (SIGKILL on Unix) and waits for it to exit. */
     void kill() throws InterruptedException {
         doomed = true;
+        recovering = true;
         kills.incrementAndGet();
         Process running = process;
         if (running != null) {
@@ -203,9 +205,15 @@ final class NodeProcess {
         return closing;
     }
 
+    /** Returns whether the node was killed and is not ready again yet. */
+    boolean recovering() {
+        return recovering;
+    }
+
     /** Records that the node is ready again. */
     void serves() {
         closing = false;
+        recovering = false;
     }
 
     /**

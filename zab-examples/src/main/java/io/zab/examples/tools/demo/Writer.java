@@ -87,6 +87,7 @@ final class Writer implements Runnable {
 
     private Outcome write(String key, NodeProcess node) throws InterruptedException {
         int kills = node.kills();
+        boolean recovering = node.recovering();
         try {
             NodeClient.Answer answer = client.put(node.http(), key, key.getBytes(StandardCharsets.UTF_8), TIMEOUT);
             if (answer.status() == 200) {
@@ -101,7 +102,7 @@ final class Writer implements Runnable {
                 return Outcome.NOT_TAKEN;
             }
             if (answer.notApplied()) {
-                ledger.refused(key);
+                ledger.refused(key, recovering);
             } else {
                 // The node responded, so a later kill does not explain the unknown outcome.
                 ledger.unknown(new Unknown(key, node.id(), false, "HTTP " + answer.status() + ": " + answer.error()));

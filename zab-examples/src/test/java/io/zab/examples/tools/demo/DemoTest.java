@@ -56,4 +56,16 @@ class DemoTest {
                 .contains("graceful shutdown of node", "is named the next leader", "writes paused for")
                 .doesNotContain("has the votes");
     }
+
+    /** The killed node opens its port before it is ready, and rejects writes until then. */
+    @Test
+    @Tag("long")
+    void anEarlierKillDoesNotFailARollingRestart(@TempDir Path directory) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        DemoResult result = Demo.execute(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 1, 1);
+
+        assertThat(result.good())
+                .as(result.text() + "\n" + printed.toString(StandardCharsets.UTF_8))
+                .isTrue();
+    }
 }

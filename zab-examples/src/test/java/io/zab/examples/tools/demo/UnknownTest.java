@@ -83,6 +83,20 @@ class UnknownTest {
     }
 
     @Test
+    void aRefusalIsAFailureUnlessItsNodeIsRecoveringFromAKill() throws InterruptedException {
+        Answer refusal = exchange -> send(exchange, 503, "{\"error\":\"starting\",\"outcome\":\"not_applied\"}");
+
+        node.kill();
+        write(refusal);
+        assertThat(ledger.refused()).isNotEmpty();
+        assertThat(ledger.failed()).isZero();
+
+        node.serves();
+        write(refusal);
+        assertThat(ledger.failed()).isEqualTo(1);
+    }
+
+    @Test
     void recordedClientDistinguishesKilledFromLiveNodes() throws Exception {
         List<Unknown> unknown = new ArrayList<>();
         RecordedClient client =
