@@ -23,7 +23,7 @@ final class Ledger {
         acknowledged.put(key, zxid);
     }
 
-    /** Records a write that a node reported as definitely not applied. That is expected of a killed node that starts. */
+    /** Records a write that a node reported as not applied. That is no failure while the node restarts after a kill. */
     void refused(String key, boolean afterKill) {
         writes.increment();
         refused.add(key);
