@@ -9,12 +9,14 @@ import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.PropertyNames;
 import io.zab.embedded.internal.TypedText;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
@@ -64,6 +66,41 @@ class TypedSettingsTest {
     void unclearPathIsRefusedByName(String typed) {
         assertThatThrownBy(() -> start(typed, "zab.priority", "0").close())
                 .hasMessageStartingWith("zab.data-dir is \"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "zab.join-only=true",
+                "  zab.join-only = true",
+                "zab.join-only: true",
+                "zab.peers[0]=1=a:7400",
+                "zab.backup.dir=/mnt/backups",
+                "server.port=8080",
+                "ZAB_JOIN_ONLY=true",
+                "# The other nodes"
+            })
+    void pathThatSwallowsTheNextLineIsRefused(String next) throws IOException {
+        Properties file = new Properties();
+        file.load(new StringReader(
+                "zab.standalone=true\nzab.data-dir=" + directory.toString().replace('\\', '/') + "/data\\\r\n" + next));
+
+        assertThatThrownBy(() -> Zab.start(file).close())
+                .hasMessageContainingAll("zab.data-dir is", "ends in a backslash");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"env=prod/zab", "zab.data", "v1.2=new", "disk#2/zab", "zab.d/node-1"})
+    void pathThatOnlyResemblesASettingIsAccepted(String name) {
+        assertThat(TypedText.path("zab.data-dir", name)).isEqualTo(Path.of(name));
+    }
+
+    @Test
+    void existingParentThatIsNamedLikeASettingIsAccepted() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("topology.zone=a")).resolve("zab");
+
+        assertThat(TypedText.path("zab.data-dir", data.toString())).isEqualTo(data);
     }
 
     /** On Windows, no relative path leads to a temporary folder on another drive. */

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -45,9 +44,9 @@ final class NodeOptions {
     }
 
     /** Also looks for the rest of a wrapped peer list, and for a byte order mark. Their names start with no letter. */
-    static Values values(ZabProperties properties, ConfigurableEnvironment environment, ListableBeanFactory beans) {
+    static Values values(ZabProperties properties, ConfigurableEnvironment environment) {
         Values values = values(properties, Binder.get(environment));
-        Variables.check(environment, beans, values);
+        Variables.check(environment, values);
         for (var source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> listed) {
                 Stream.of(listed.getPropertyNames())
@@ -69,7 +68,8 @@ final class NodeOptions {
         return values;
     }
 
-    static NodeSettings settings(Values values, @Nullable Transport bean, @Nullable SslBundles bundles) {
+    static NodeSettings settings(
+            Values values, @Nullable Transport bean, @Nullable SslBundles bundles, boolean inMemory) {
         if (bean != null
                 || values.flag(Key.STANDALONE, false)
                 || values.has(Key.TLS_BUNDLE)
@@ -84,7 +84,8 @@ final class NodeOptions {
                 values,
                 ZabNode.builder(),
                 new TransportSettings(
-                        NettyTransport.builder(), bean, name -> Tls.context(BundleContext.of(name, bundles))));
+                        NettyTransport.builder(), bean, name -> Tls.context(BundleContext.of(name, bundles))),
+                inMemory);
         settings.builder()
                 .settingNames(phrase ->
                         values.replaceOptions(phrase).replace("mount(...) for \"zookeeper\"", ZOOKEEPER_REMEDY));

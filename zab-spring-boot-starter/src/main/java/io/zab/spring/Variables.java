@@ -8,11 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -21,13 +20,15 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.util.function.SingletonSupplier;
 
 /** Checks the environment variables and system properties, which Spring Boot's check for unknown properties skips. */
 final class Variables {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
+
     private Variables() {}
 
     static Stream<PropertySource<?>> sources(ConfigurableEnvironment environment) {
@@ -35,21 +36,17 @@ final class Variables {
                 .filter(source -> source.getName().matches("system(Environment|Properties)"));
     }
 
-    /** Reports each name that is meant for zab, but that neither the binding nor a placeholder reads. */
-    static void check(ConfigurableEnvironment environment, ListableBeanFactory beans, Values values) {
-        Supplier<Set<String>> placeholders = SingletonSupplier.of(() -> Placeholders.in(environment, beans));
+    /** Reports each name that is near one of zab's keys, but that neither the binding nor a property's value reads. */
+    static void check(ConfigurableEnvironment environment, Values values) {
         sources(environment).forEach(source -> {
             if (source instanceof MapPropertySource listed) {
-                check(listed, propertiesRead(listed, environment), placeholders, values);
+                check(listed, environment, values);
             }
         });
     }
 
-    private static void check(
-            MapPropertySource source,
-            Set<ConfigurationPropertyName> read,
-            Supplier<Set<String>> placeholders,
-            Values values) {
+    private static void check(MapPropertySource source, ConfigurableEnvironment environment, Values values) {
+        Set<ConfigurationPropertyName> read = propertiesRead(source, environment);
         Map<ConfigurationPropertyName, String> texts = new HashMap<>();
         new TreeMap<>(source.getSource()).forEach((name, value) -> {
             String text = String.valueOf(value);
@@ -65,13 +62,23 @@ final class Variables {
                     .findFirst()
                     .orElse(null);
             if (property == null) {
-                if (placeholders.get().stream().noneMatch(each -> resolves(each, alone))) {
+                if (!fillsProperty(alone, environment)) {
                     values.reportUnapplied(name, text);
                 }
             } else if (!texts.computeIfAbsent(property, first -> text).equals(text)) {
                 values.report(property + " is set twice, also as " + name + ". Remove one of the spellings");
             }
         });
+    }
+
+    /** Returns whether a property takes its value from the variable, as {@code zab.cluster=${ZAB_CLUSTER_NAME}} does. */
+    private static boolean fillsProperty(PropertySource<?> variable, ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
+                        ? Stream.of(listed.getPropertyNames()).map(listed::getProperty)
+                        : Stream.empty())
+                .flatMap(value -> PLACEHOLDER.matcher(String.valueOf(value)).results())
+                .anyMatch(placeholder -> resolves(placeholder.group(1), variable));
     }
 
     private static boolean resolves(String placeholder, PropertySource<?> source) {

@@ -23,9 +23,9 @@ import io.zab.spring.internal.transaction.RollbackOnInterrupt;
 import io.zab.transport.Transport;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -94,7 +94,6 @@ public final class ZabAutoConfiguration {
     ManagedNode zabManagedNode(
             ZabProperties properties,
             ConfigurableEnvironment environment,
-            ListableBeanFactory beans,
             NodeEventPublisher events,
             ObjectProvider<Mount<?, ?, ?>> mounts,
             ObjectProvider<OptionalMount> optionalMount,
@@ -109,9 +108,10 @@ public final class ZabAutoConfiguration {
         NodeSettings settings = TestHint.onFailure(
                 environment,
                 () -> NodeOptions.settings(
-                        NodeOptions.values(properties, environment, beans),
+                        NodeOptions.values(properties, environment),
                         transport.getIfAvailable(),
-                        bundles.getIfAvailable()));
+                        bundles.getIfAvailable(),
+                        TrainingRun.isActive(environment)));
         OptionalMount zookeeper = optionalMount.getIfAvailable();
         if (properties.zookeeper() != null) {
             properties.zookeeper().requireHonoured(zookeeper != null);
@@ -139,9 +139,12 @@ public final class ZabAutoConfiguration {
     ManagedClient zabManagedClient(
             ZabProperties properties,
             ConfigurableEnvironment environment,
-            ListableBeanFactory beans,
+            ConfigurableListableBeanFactory beans,
             ObjectProvider<SslBundles> bundles) {
-        Values values = NodeOptions.values(properties, environment, beans);
+        if (TrainingRun.isActive(environment)) {
+            return TrainingRun.startClient(beans);
+        }
+        Values values = NodeOptions.values(properties, environment);
         for (Class<?> type : List.of(Mount.class, StateMachine.class, Transport.class)) {
             for (String name : beans.getBeanNamesForType(type)) {
                 values.report("The " + type.getSimpleName() + " bean \"" + name + "\" needs a node, but " + Key.SERVERS

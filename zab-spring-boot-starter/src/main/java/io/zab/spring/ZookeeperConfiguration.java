@@ -17,6 +17,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Serves ZooKeeper's client protocol. Activating the mount is permanent, so the jar alone does not enable it. */
@@ -35,8 +36,11 @@ final class ZookeeperConfiguration {
     }
 
     @Bean
-    ZookeeperMount zabZookeeperMount(ZabProperties properties, ObjectProvider<SslBundles> bundles) {
-        return new ZookeeperMount(properties, bundles.getIfAvailable());
+    ZookeeperMount zabZookeeperMount(
+            ZabProperties properties, ConfigurableEnvironment environment, ObjectProvider<SslBundles> bundles) {
+        return TrainingRun.isActive(environment)
+                ? new ZookeeperMount()
+                : new ZookeeperMount(properties, bundles.getIfAvailable());
     }
 
     /** Depends on the node, so that a bean which injects the server finds its ports open. */

@@ -45,6 +45,12 @@ final class ZookeeperMount implements OptionalMount {
     /** How long the start waits for the import, or null without one. */
     private final @Nullable Duration importTimeout;
 
+    /** Serves without secrets at a free port of loopback, so that the beans of a training run can ask for the address. */
+    ZookeeperMount() {
+        server = ZkServer.builder().bind("127.0.0.1", 0).build();
+        importTimeout = null;
+    }
+
     ZookeeperMount(ZabProperties node, @Nullable SslBundles bundles) {
         ZookeeperProperties properties = Objects.requireNonNull(node.zookeeper());
         ZkServerBuilder builder = ZkServer.builder();

@@ -55,7 +55,8 @@ class DocumentedSettingsTest {
     private static void requireComplete(ZabProperties properties) {
         Values values = NodeOptions.values(properties);
         values.setDefault(Key.ID, "1");
-        assertThat(NodeOptions.settings(values, null, null).isStandalone()).isEqualTo(properties.standalone());
+        assertThat(NodeOptions.settings(values, null, null, false).isStandalone())
+                .isEqualTo(properties.standalone());
     }
 
     /** Binds a YAML example, which must be complete with that many properties. */

@@ -237,7 +237,7 @@ class PropertiesTest {
                 zab.recipes.release-on-disconnect=true
                 """);
 
-        NodeSettings settings = NodeOptions.settings(NodeOptions.values(properties), null, null);
+        NodeSettings settings = NodeOptions.settings(NodeOptions.values(properties), null, null, false);
         assertThat(settings.builder())
                 .usingRecursiveComparison()
                 .ignoringFields("options.settingNames")

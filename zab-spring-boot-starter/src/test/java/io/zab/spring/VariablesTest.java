@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -52,7 +51,7 @@ class VariablesTest {
 
     static void requireApplied(ConfigurableEnvironment environment) {
         Values values = new Values(Launcher.SPRING);
-        Variables.check(environment, new DefaultListableBeanFactory(), values);
+        Variables.check(environment, values);
         values.requireValid();
     }
 
@@ -69,10 +68,11 @@ class VariablesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ZAB_BACKUPDIR=secret                  | Did you mean ZAB_BACKUP_DIR?
-            ZAB_BACKUP_DIRECTORY=secret           | is not a setting
+            ZAB_BACKUP_DIRECTORY=secret           | Did you mean ZAB_BACKUP_DIR?
             ZAB_NAME_SPACE=secret                 | Did you mean ZAB_NAMESPACE?
             ZAB_LEASE=secret                      | Did you mean ZAB_RECIPES_LEASE?
-            ZAB_PORT=7400                         | is not a setting
+            ZAB_CLSUTER=secret                    | Did you mean ZAB_CLUSTER?
+            ZAB_CLUSTER_NAME=secret               | Did you mean ZAB_CLUSTER?
             ZAB_ID_1=secret                       | is not a setting
             ZAB_QUEUES_ORDERS_MAX_SIZE=secret     | is not a setting
             ZAB_ZOOKEEPER_SASL_USERS_EVE=secret   | is not a setting
@@ -86,6 +86,26 @@ class VariablesTest {
         assertThat(failureOf(with(standalone(directory), pairs)))
                 .contains(message)
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void namesThatAreNotNearAKeyAreIgnored() {
+        String pairs =
+                "ZAB_LOG_LEVEL=WARN ZAB_PORT=7400 ZAB_IP=a ZAB_UID=1 ZAB_USERS=a ZAB_IDLE_TIMEOUT=1s ZAB_HOME=/opt"
+                        + " ZAB_NAME=a ZAB_DATA=a ZAB_KEY=a ZAB_VERSION=1 ZAB_HTTP_PORT=80 ZAB_LEADER=a zab.log.level=WARN";
+
+        with(standalone(directory), pairs).run(context -> assertThat(context).hasSingleBean(Zab.class));
+    }
+
+    @Test
+    void nameThatIsNearAKeyIsAcceptedIfAPropertyUsesIt() {
+        var node = standalone(directory)
+                .withPropertyValues("zab.cluster=${ZAB_CLUSTER_NAME}", "own=${ZAB_LEASE:1s}", "other=${zab.backupDir}");
+
+        with(node, "ZAB_CLUSTER_NAME=orders ZAB_LEASE=2s zab.backupDir=a")
+                .run(context -> assertThat(
+                                context.getBean(Zab.class).node().status().cluster())
+                        .isEqualTo("orders"));
     }
 
     @Test

@@ -8,9 +8,6 @@ import static io.zab.embedded.internal.Launcher.ZOOKEEPER;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +160,11 @@ public enum Key {
                 .filter(key -> key.letters.endsWith(rest)
                         || withoutSeparators(key.flag).equals(rest))
                 .toList();
-        List<String> similar = (matching.isEmpty() ? nearest(accepted, rest).stream() : matching.stream())
+        Stream<Key> nearest = accepted.stream()
+                .filter(key -> key.isNear(name) || key.typos(name) <= Math.min(3, (rest.length() + 1) / 3))
+                .min(Comparator.comparingInt(key -> key.typos(name)))
+                .stream();
+        List<String> similar = (matching.isEmpty() ? nearest : matching.stream())
                 .map(key -> name.startsWith("ZAB_")
                         ? key.property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
                         : key.property)
@@ -171,25 +172,30 @@ public enum Key {
         return similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
     }
 
-    /** Allows about one typing error in three letters, and at most three. */
-    private static Optional<Key> nearest(List<Key> keys, String rest) {
-        ToIntFunction<Key> errors = key -> editDistance(key.letters, "zab" + rest);
-        return keys.stream()
-                .min(Comparator.comparingInt(errors))
-                .filter(key -> errors.applyAsInt(key) <= Math.min(3, (rest.length() + 1) / 3));
+    /** Returns whether a name is a key or nearly one. Any other {@code ZAB_*} variable may be the application's own. */
+    static boolean isNearAny(String name) {
+        return Stream.of(values()).anyMatch(key -> key.isNear(name));
     }
 
-    private static int editDistance(String one, String other) {
-        int[] row = IntStream.rangeClosed(0, other.length()).toArray();
-        for (int i = 0; i < one.length(); i++) {
-            int[] above = row.clone();
-            row[0] = i + 1;
-            for (int j = 0; j < other.length(); j++) {
-                int replaced = above[j] + (one.charAt(i) == other.charAt(j) ? 0 : 1);
-                row[j + 1] = Math.min(replaced, Math.min(row[j], above[j + 1]) + 1);
-            }
-        }
-        return row[other.length()];
+    /**
+     * Matches one typing error in five letters, this key with an addition, and its flag if that only omits the group, as
+     * {@code ZAB_LEASE} does. After a key of one word, the addition must be a new word, unlike in {@code ZAB_IDLE}.
+     */
+    private boolean isNear(String name) {
+        String typed = withoutSeparators(name);
+        String rest = typed.substring("zab".length());
+        boolean extended = property.matches("zab\\.\\w+")
+                ? name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".").startsWith(property + ".")
+                : typed.startsWith(letters);
+        return extended
+                || typos(name) <= Math.min(3, (rest.length() + 1) / 5)
+                || (!flag.isEmpty()
+                        && withoutSeparators(flag).equals(rest)
+                        && property.endsWith(flag.replace("--", ".")));
+    }
+
+    private int typos(String name) {
+        return Typos.between(letters, withoutSeparators(name));
     }
 
     private static String withoutSeparators(String name) {

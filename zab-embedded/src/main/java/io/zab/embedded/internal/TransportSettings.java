@@ -1,5 +1,7 @@
 package io.zab.embedded.internal;
 
+import static io.zab.embedded.internal.ZabLog.LOG;
+
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
@@ -7,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies {@code zab.transport.*} and {@code zab.tls.*} to the TCP transport. */
@@ -43,6 +47,23 @@ public final class TransportSettings {
         }
         if (values.flag(Key.TLS_ENABLED, true)) {
             readKeys(values);
+        } else if (bean == null) {
+            warnOfUnusedKeys(values);
+        }
+    }
+
+    /** Logs the keys and certificates that {@code zab.tls.enabled=false} leaves without effect. */
+    static void warnOfUnusedKeys(Values values) {
+        List<Key> unused = Stream.concat(KEY_SOURCES.stream(), PEM_FILES.stream())
+                .distinct()
+                .filter(values::has)
+                .toList();
+        if (!unused.isEmpty()) {
+            LOG.warn(
+                    "Ignoring {}, because {} is false. The links are plaintext, without authentication of the other end{}",
+                    unused.stream().map(Key::toString).collect(Collectors.joining(", ")),
+                    Key.TLS_ENABLED,
+                    values.launcher() == Launcher.ZOOKEEPER ? ", unless zoo.cfg sets sslQuorum" : "");
         }
     }
 

@@ -25,7 +25,14 @@ public final class TypedText {
         }
     }
 
+    /** The start of a line of settings, with its key in any usual style, or of a comment. It ends with the path's part. */
+    private static final Pattern NEXT_LINE = Pattern.compile(
+            "(\\p{Alpha}\\.[\\w\\[\\]-]+\\s*=|[a-z][A-Z]\\w*\\s*=|[A-Z]_[A-Z_]+=|zab\\.[\\w.-]+\\s*:|\\S#\\s)[^/\\\\]*");
+
     private static final List<Mistake> PATH_MISTAKES = List.of(
+            new Mistake(
+                    NEXT_LINE,
+                    "If its line ends in a backslash, remove that, because it joins the next line to the path"),
             new Mistake(
                     "\\$[{(A-Za-z_]|%[A-Za-z_]\\w*%|\\{\\{|<.*>",
                     "Define the value of its placeholder, or write the full path"),
@@ -89,6 +96,11 @@ public final class TypedText {
                     setting + ". " + advice + ". If the name is intended, create it first and give its absolute path");
         }
         return PropertyException.naming(name, () -> Path.of(meant));
+    }
+
+    /** Returns whether a path seems to include the next line of its file, and no existing folder has that name. */
+    public static boolean swallowsLine(String path) {
+        return NEXT_LINE.matcher(path).results().anyMatch(line -> !new File(path.substring(0, line.end())).exists());
     }
 
     private static boolean holdsData(File path) {

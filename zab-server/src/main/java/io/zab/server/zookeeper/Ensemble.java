@@ -4,7 +4,6 @@ import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.Settings.Setting;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param observers how many entries are observers
  * @param standalone whether it has no peers, and so opens no port for them
  * @param bindHost where it listens for peers, if not at its own entry
- * @param client the address after the semicolon of its entry, or null
+ * @param entry its {@code server.N}, or null
  */
 record Ensemble(
         int nodeId,
@@ -32,7 +31,7 @@ record Ensemble(
         int observers,
         boolean standalone,
         @Nullable String bindHost,
-        @Nullable InetSocketAddress client) {
+        @Nullable ServerLine entry) {
     static final String SERVER = "server\\.[0-9]{1,18}";
 
     /** Reads the entries and {@code myid}. A relative dynamic file may also be in {@code configDir}. */
@@ -53,7 +52,7 @@ record Ensemble(
         }
         if (standalone && !servers.get(0).observer()) {
             ServerLine only = servers.get(0);
-            return alone(only.address().host(), only.address().port(), only.client());
+            return alone(only.address().host(), only.address().port(), only);
         }
         Path myidFile = dataDir.resolve("myid");
         Long myid = readMyid(myidFile);
@@ -81,15 +80,15 @@ record Ensemble(
                 servers.size() - voters.size(),
                 false,
                 bindHost,
-                own.client());
+                own);
     }
 
     /**
      * A standalone server is always node 1. If several of them are later listed as an ensemble, only server.1 accepts its
      * directory. With their own ids, each would remain the only voter of its own tree.
      */
-    private static Ensemble alone(String host, int port, @Nullable InetSocketAddress client) {
-        return new Ensemble(1, 1, List.of(new PeerAddress(new PeerId(1), host, port)), false, 0, true, null, client);
+    private static Ensemble alone(String host, int port, @Nullable ServerLine entry) {
+        return new Ensemble(1, 1, List.of(new PeerAddress(new PeerId(1), host, port)), false, 0, true, null, entry);
     }
 
     private static void addDynamicFile(Settings settings, Path configDir, List<String> warnings) {

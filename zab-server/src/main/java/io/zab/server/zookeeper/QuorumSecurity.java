@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class QuorumSecurity {
     private static final String KEYS = "ssl\\.quorum\\.((key|trust)Store\\.(location|password|passwordPath|type)"
             + "|clientAuth|protocol|enabledProtocols|ciphersuites|(clientH|h)ostnameVerification|allowReverseDnsLookup)";
+
+    /** The stores that ZooKeeper uses only for the links that a server opens, or only for those that it accepts. */
+    static final String ONE_WAY_STORES =
+            "ssl\\.quorum\\.(client\\.key|server\\.trust)Store\\.(location|password|passwordPath|type)";
+
     private static final String VERIFICATION = "ssl.quorum.hostnameVerification";
     private static final String SOURCE_VERIFICATION = "ssl.quorum.clientHostnameVerification";
     private static final String REMEDY = " Set sslQuorum=true with ssl.quorum.keyStore.location and"
@@ -47,6 +52,9 @@ final class QuorumSecurity {
         unified = settings.isOn("portUnification");
         fipsMode = settings.get("fips-mode") == null || settings.isOn("fips-mode");
         hasKeys = !(sslQuorum || unified ? settings.matching(KEYS) : settings.ignore(KEYS)).isEmpty();
+        if (!sslQuorum && !unified) {
+            var unused = settings.ignore(ONE_WAY_STORES);
+        }
         saslKeys = Stream.of("enableSasl", "learnerRequireSasl", "serverRequireSasl")
                 .map(key -> "quorum.auth." + key)
                 .filter(settings::isOn)

@@ -41,16 +41,16 @@ final class ScriptSettings {
     }
 
     private static void printAddress(Settings settings, Path dataDir, Path configDir) {
-        InetSocketAddress listed = null;
+        ServerLine listed = null;
         try {
             listed = Ensemble.read(settings, dataDir, configDir, new ArrayList<>())
-                    .client();
+                    .entry();
         } catch (CommandFailed e) {
             // A monitor's user may be unable to read myid, and clientPort is usually enough.
             System.err.println(e.getMessage());
         }
         InetSocketAddress plain = ZooConfig.clientAddress(settings, listed);
-        InetSocketAddress address = plain != null ? plain : ZooConfig.address(settings, "secureClientPort");
+        InetSocketAddress address = plain != null ? plain : ZooConfig.secureAddress(settings, listed);
         if (address != null) {
             String host = ServerLine.isWildcard(address.getHostString()) ? "localhost" : address.getHostString();
             System.out.println("address " + host + " " + address.getPort() + " " + (plain == null));

@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param serverId the N
  * @param address the first address, with the first of its two ports
  * @param multiple whether the entry has further addresses
- * @param client the unresolved address after the semicolon, or null
+ * @param client the unresolved address after the first semicolon, or null
+ * @param secureClient the one after the second semicolon, which has TLS, or null
  */
 record ServerLine(
         long serverId,
         PeerAddress address,
         boolean observer,
         boolean multiple,
-        @Nullable InetSocketAddress client) {
+        @Nullable InetSocketAddress client,
+        @Nullable InetSocketAddress secureClient) {
     static final String ALL_INTERFACES = "0.0.0.0";
 
     /** Observers choose ids above this one. */
@@ -37,7 +39,7 @@ record ServerLine(
 
     static ServerLine parse(Setting setting) {
         long serverId = Long.parseLong(setting.key().substring("server.".length()));
-        String[] parts = setting.value().replaceAll("\\s*([:;|])\\s*", "$1").split(";", 2);
+        String[] parts = setting.value().replaceAll("\\s*([:;|])\\s*", "$1").split(";", 3);
         String[] addresses = parts[0].split("\\|", -1);
         boolean observer = false;
         for (String address : addresses) {
@@ -45,16 +47,25 @@ record ServerLine(
                     "observer".equalsIgnoreCase(match(PEER, address, setting).group(3));
         }
         Matcher first = match(PEER, addresses[0], setting);
-        InetSocketAddress client = null;
-        if (parts.length == 2 && !parts[1].isEmpty()) {
-            Matcher given = match(CLIENT, parts[1], setting);
-            client = InetSocketAddress.createUnresolved(
-                    given.group(1) == null ? ALL_INTERFACES : withoutBrackets(given.group(1)),
-                    port(given.group(2), setting));
-        }
         PeerAddress address = new PeerAddress(
                 new PeerId(nodeId(serverId)), withoutBrackets(first.group(1)), port(first.group(2), setting));
-        return new ServerLine(serverId, address, observer, addresses.length > 1, client);
+        return new ServerLine(
+                serverId,
+                address,
+                observer,
+                addresses.length > 1,
+                client(parts, 1, setting),
+                client(parts, 2, setting));
+    }
+
+    private static @Nullable InetSocketAddress client(String[] parts, int index, Setting setting) {
+        if (index >= parts.length || parts[index].isEmpty()) {
+            return null;
+        }
+        Matcher given = match(CLIENT, parts[index], setting);
+        return InetSocketAddress.createUnresolved(
+                given.group(1) == null ? ALL_INTERFACES : withoutBrackets(given.group(1)),
+                port(given.group(2), setting));
     }
 
     /** Returns zab's id for a server. It does not depend on the other servers, so it survives a change of the list. */
@@ -76,7 +87,8 @@ record ServerLine(
         Matcher matcher = pattern.matcher(text);
         if (!matcher.matches()) {
             throw setting.invalid(
-                    "use host:port:port[:participant|:observer][;[host:]clientPort], with an IPv6 address in brackets");
+                    "use host:port:port[:participant|:observer][;[host:]clientPort][;[host:]secureClientPort],"
+                            + " with an IPv6 address in brackets");
         }
         return matcher;
     }

@@ -1,7 +1,8 @@
 package io.zab.server.zookeeper;
 
+import io.zab.embedded.internal.TypedText;
+import io.zab.embedded.internal.Typos;
 import io.zab.server.program.CommandFailed;
-import io.zab.server.program.Suggestions;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.io.StringReader;
@@ -99,6 +100,9 @@ public final class Settings {
             try {
                 if (value().isEmpty()) {
                     throw invalid("specify a path");
+                } else if (TypedText.swallowsLine(value())) {
+                    throw invalid("if its line ends in a backslash, remove that, because it joins the next line to the"
+                            + " path. If the name is intended, create it first");
                 } else if (value().matches("~.*|.*(\\$[{A-Za-z]|\\{\\{|%\\w+%).*") && !exists(value())) {
                     throw invalid("variables and ~ are not expanded, so write the full path");
                 } else if (value().chars().anyMatch(Character::isISOControl)) {
@@ -251,7 +255,7 @@ public final class Settings {
     String intended(String key) {
         String typed = WRITTEN_PREFIX.matcher(key).replaceFirst("").toLowerCase(Locale.ROOT);
         return read.stream()
-                .filter(known -> Suggestions.isOneEditApart(typed, known.toLowerCase(Locale.ROOT)))
+                .filter(known -> Typos.between(typed, known.toLowerCase(Locale.ROOT)) <= 1)
                 .findFirst()
                 .orElse(null);
     }

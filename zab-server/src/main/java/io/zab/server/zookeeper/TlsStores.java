@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 final class TlsStores implements Supplier<SSLContext> {
     /** The keys that {@link #forClients} reads. */
     static final String KEYS =
-            "ssl\\.((key|trust)Store\\.(location|password|passwordPath|type)|clientAuth|protocol|enabledProtocols|ciphersuites)";
+            "ssl\\.((key|trust|server\\.trust)Store\\.(location|password|passwordPath|type)|clientAuth|protocol|enabledProtocols|ciphersuites)";
 
     private static final List<String> TLS_13_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-    /** ZooKeeper 3.9.5 offers these, which are fewer than the JDK's. */
+    /** These have forward secrecy, and every version of ZooKeeper offers them. */
     private static final String TLS_12_DEFAULT_SUITES = "TLS_ECDHE_(ECDSA|RSA)_WITH_AES_(128|256)_(GCM|CBC)_.*";
 
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.server.zookeeper.ClientTls");
@@ -121,7 +121,9 @@ final class TlsStores implements Supplier<SSLContext> {
         if (keys == null) {
             throw ZooConfig.invalid(cause + " needs ssl.keyStore.location. Set it, or remove " + cause);
         }
-        Store trust = Store.of(settings, "ssl.trustStore");
+        Store common = Store.of(settings, "ssl.trustStore");
+        Store forServer = Store.of(settings, "ssl.server.trustStore");
+        Store trust = forServer != null ? forServer : common;
         ClientAuth clientAuth = clientAuth(settings.nonEmpty("ssl.clientAuth"));
         // The JVM's authorities would admit anyone with a public certificate.
         if (trust == null && clientAuth != ClientAuth.NONE) {
@@ -136,8 +138,8 @@ final class TlsStores implements Supplier<SSLContext> {
         Setting suites = settings.nonEmpty("ssl.ciphersuites");
         List<String> ciphers = choose(suites, supported.getCipherSuites(), warnings);
         if (protocols.isEmpty()) {
-            warnings.add("clients may use TLS 1.2, which ZooKeeper 3.9.5 refuses by default."
-                    + " Set ssl.protocol=TLSv1.3, or ssl.enabledProtocols=TLSv1.3,TLSv1.2 to keep it");
+            warnings.add("clients may use TLS 1.2."
+                    + " Set ssl.protocol=TLSv1.3 to refuse it, or ssl.enabledProtocols=TLSv1.3,TLSv1.2 to keep it");
         } else if (suites == null) {
             ciphers = Arrays.stream(supported.getCipherSuites())
                     .filter(suite -> TLS_13_SUITES.contains(suite) || suite.matches(TLS_12_DEFAULT_SUITES))

@@ -27,7 +27,7 @@ final class UnusedSettings {
             "(?i)auth|sasl|ssl|tls|acl|secur|passw|secret|cert|keystore|truststore|keytab|kerberos|jaas|digest|crypt|cipher"
                     + "|fips|x509|principal|super|login|allow|deny|whitelist");
 
-    /** They cover the security keys of ZooKeeper 3.9.5 that zab does not read. The first rule that matches decides. */
+    /** They cover the security keys of ZooKeeper 3.10 that zab does not read. The first rule that matches decides. */
     private static final List<Rule> RULES = List.of(
             // These only look like security, or configure a client in the same JVM.
             ignored(
@@ -51,6 +51,16 @@ final class UnusedSettings {
             rule("ssl\\.(quorum\\.)?(crl|ocsp)", OFF, "zab does not check whether a certificate is revoked"),
             rule("ssl\\.clientHostnameVerification", OFF, "zab does not compare a client's certificate with its host"),
             rule("ssl\\.(quorum\\.)?context\\.supplier\\.class", is(""), "zab loads no custom code. Use key stores"),
+            rule(
+                    QuorumSecurity.ONE_WAY_STORES,
+                    is(""),
+                    "a node has one key and one trust store for both directions."
+                            + " Use ssl.quorum.keyStore.* and ssl.quorum.trustStore.*"),
+            // As a system property, it configures a client in the same JVM.
+            rule(
+                    "ssl\\.client\\.keyStore\\.(location|password|passwordPath|type)",
+                    is("").or(setting -> setting.name().startsWith("-D")),
+                    "only ZooKeeper's client presents this key. The server presents ssl.keyStore.*"),
             ignored("ssl\\.(quorum\\.)?(sslProvider|handshakeDetectionTimeoutMillis)"),
             rule(
                     "admin\\.(forceHttps|needClientAuth|portUnification)",
@@ -97,7 +107,7 @@ final class UnusedSettings {
             if (objection != null) {
                 refused.add("  " + name + ": " + objection);
             } else if (setting.key().endsWith(WITHOUT_EFFECT)) {
-                warnings.add(name + " has no effect in ZooKeeper 3.9.5 or in zab."
+                warnings.add(name + " has no effect in ZooKeeper 3.10 or in zab."
                         + " To require a login, set sessionRequireClientSASLAuth=true");
             } else {
                 ignored.add(name);
@@ -137,7 +147,7 @@ final class UnusedSettings {
         return rule == null
                         && !key.endsWith(WITHOUT_EFFECT)
                         && LOOKS_LIKE_SECURITY.matcher(key).find()
-                ? "ZooKeeper 3.9.5 has no such key, so it protects nothing. Check its spelling"
+                ? "ZooKeeper 3.10 has no such key, so it protects nothing. Check its spelling"
                 : null;
     }
 }

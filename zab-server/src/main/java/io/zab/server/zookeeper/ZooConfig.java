@@ -73,8 +73,8 @@ public final class ZooConfig {
         checkAutocreate(settings.get("datadir.autocreate"));
         ensemble = Ensemble.read(settings, dataDir, configDir, warnings);
         links = new QuorumSecurity(settings, ensemble, warnings);
-        clientAddress = clientAddress(settings, ensemble.client());
-        secureAddress = address(settings, "secureClientPort");
+        clientAddress = clientAddress(settings, ensemble.entry());
+        secureAddress = secureAddress(settings, ensemble.entry());
         unifiedPort = settings.isOn("client.portUnification");
         tls = secureAddress == null && !unifiedPort
                 ? null
@@ -135,7 +135,7 @@ public final class ZooConfig {
         }
     }
 
-    static @Nullable InetSocketAddress address(Settings settings, String portKey) {
+    private static @Nullable InetSocketAddress address(Settings settings, String portKey) {
         Setting port = settings.nonEmpty(portKey);
         Setting host = settings.nonEmpty(portKey + "Address");
         if (port == null && host != null) {
@@ -155,17 +155,26 @@ public final class ZooConfig {
         return host;
     }
 
-    /** Merges {@code clientPort} with the address in {@code server.N}. A specific host wins over all interfaces. */
-    static @Nullable InetSocketAddress clientAddress(Settings settings, @Nullable InetSocketAddress listed) {
+    static @Nullable InetSocketAddress clientAddress(Settings settings, @Nullable ServerLine entry) {
+        return address(settings, "clientPort", entry == null ? null : entry.client());
+    }
+
+    static @Nullable InetSocketAddress secureAddress(Settings settings, @Nullable ServerLine entry) {
+        return address(settings, "secureClientPort", entry == null ? null : entry.secureClient());
+    }
+
+    /** Merges a port's keys with its address in {@code server.N}. A specific host wins over all interfaces. */
+    private static @Nullable InetSocketAddress address(
+            Settings settings, String portKey, @Nullable InetSocketAddress listed) {
         if (listed == null) {
-            return address(settings, "clientPort");
+            return address(settings, portKey);
         }
-        Setting port = settings.nonEmpty("clientPort");
+        Setting port = settings.nonEmpty(portKey);
         if (port != null && port.number(0, PORT_MAX) != listed.getPort()) {
             throw port.invalid(
                     "this server's server.N has the client port " + listed.getPort() + ". Remove one of them");
         }
-        Setting hostKey = settings.nonEmpty("clientPortAddress");
+        Setting hostKey = settings.nonEmpty(portKey + "Address");
         String host = host(hostKey);
         if (hostKey == null || ServerLine.isWildcard(host)) {
             return listed;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.server.http.RawClient;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -151,6 +152,36 @@ class ClientTlsTest {
     }
 
     @Test
+    void serverTrustStoreReplacesTheCommonOne() throws Exception {
+        String onlySecond = pem("CERTIFICATE", second.getCertificate("key").getEncoded());
+        zooCfg.put("ssl.server.trustStore.location", Files.writeString(directory.resolve("clients.pem"), onlySecond));
+
+        try (ZookeeperNode node = ZookeeperNode.start(config())) {
+            assertThat(presented(node, client(second))).isEqualTo(first.getCertificate("key"));
+            assertThatThrownBy(() -> ask(node, client(first)))
+                    .isInstanceOfAny(SSLException.class, SocketException.class);
+        }
+        zooCfg.keySet().removeIf(key -> key.toString().startsWith("ssl.trustStore."));
+        assertThat(config().tls).isNotNull();
+    }
+
+    @Test
+    void serverEntryMayNameTheSecurePort() {
+        zooCfg.keySet().removeIf(key -> key.toString().startsWith("secureClientPort"));
+        zooCfg.put("server.1", "a:2888:3888:participant;2181;[::1]:2281");
+        assertThat(config().clientAddress).isEqualTo(InetSocketAddress.createUnresolved("0.0.0.0", 2181));
+        assertThat(config().secureAddress).isEqualTo(InetSocketAddress.createUnresolved("::1", 2281));
+
+        zooCfg.put("server.1", "a:2888:3888;;2281");
+        zooCfg.put("secureClientPortAddress", "127.0.0.1");
+        assertThat(config().clientAddress).isNull();
+        assertThat(config().secureAddress).isEqualTo(InetSocketAddress.createUnresolved("127.0.0.1", 2281));
+
+        zooCfg.put("secureClientPort", "2282");
+        assertThatThrownBy(this::config).hasMessageContainingAll("secureClientPort", "2281");
+    }
+
+    @Test
     void servesFromAPemFileWithoutClientCertificates() throws Exception {
         String text =
                 pem("PRIVATE KEY", second.getKey("key", PASSWORD.toCharArray()).getEncoded())
@@ -173,7 +204,6 @@ class ClientTlsTest {
         zooCfg.put("ssl.enabledProtocols", "TLSv1.2");
         assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).containsExactly("TLSv1.2");
         assertThat(config().tls.get().createSSLEngine().getEnabledCipherSuites())
-                // ZooKeeper 3.9.5 offers three suites for TLS 1.3, and twelve for TLS 1.2. Later versions offer more.
                 .hasSize(15)
                 .filteredOn(suite -> suite.contains("_WITH_"))
                 .hasSize(12)

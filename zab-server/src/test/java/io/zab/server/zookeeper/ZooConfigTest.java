@@ -462,6 +462,8 @@ class ZooConfigTest {
             server.2=b:2888:3888:witness     | :observer
             server.2=b:0:3888                | use ports from 1
             server.2=b:1:2;2182              | has the client port 2182
+            server.2=b:1:2;2181;2281         | needs ssl.keyStore.location
+            server.2=b:1:2;2181;2281;2381    | secureClientPort]
             server.2=b:1:2:observer          | Every server.N is an observer
             server2=b:1:2                    | server2: write each server as
             Server.2=b:1:2                   | Server.2: write each server as
@@ -473,6 +475,47 @@ class ZooConfigTest {
             """)
     void invalidValueIsRefusedWithItsKey(String line, String message) {
         assertRefused(PORT, line).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"clientPort=2181", "server.1=a:2888:3888", "autopurge.purgeInterval=1", "# The ports"})
+    void pathThatSwallowsTheNextLineIsRefused(String next) {
+        assertRefused(PORT, "dataDir=" + dataDir() + "/data\\", next)
+                .hasMessageContainingAll("dataDir is", "ends in a backslash");
+    }
+
+    @Test
+    void existingParentThatIsNamedLikeASettingIsAccepted() throws IOException {
+        Path parent = Files.createDirectory(directory.resolve("appName=zk"));
+
+        assertThat(read(PORT, "dataDir=" + dataDir() + "/appName=zk/data").dataDir)
+                .isEqualTo(parent.resolve("data"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ssl.client.keyStore.location=a.jks        | ZooKeeper's client
+            ssl.quorum.client.keyStore.location=a.jks | both directions
+            ssl.quorum.server.trustStore.location=a   | both directions
+            """)
+    void storeForOneDirectionIsRefusedWithItsReason(String line, String reason) {
+        assertRefused(PORT, "sslQuorum=true", line).hasMessageContaining(reason).hasMessageNotContaining("no such key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssl.server.trustStore.location=a.jks",
+                "ssl.quorum.server.trustStore.location=a.jks",
+                "ssl.quorum.client.keyStore.passwordPath=a",
+                "ssl.client.keyStore.location=",
+                "multiRead.maxOps=10",
+                "znode.container.maxNeverUsedIntervalMs=0"
+            })
+    void keyThatHasNoEffectWithoutTlsIsAccepted(String line) throws IOException {
+        system.setProperty("zookeeper.ssl.client.keyStore.type", "PEM");
+
+        assertThat(read(PORT, line).tls).isNull();
     }
 
     @ParameterizedTest

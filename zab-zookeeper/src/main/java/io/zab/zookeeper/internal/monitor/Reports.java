@@ -50,7 +50,7 @@ public final class Reports {
     public static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     /** Clients choose features by this number, so it names the protocol and not zab's release. */
-    private static final String VERSION = "3.9.5-zab, built on 2026-01-01 00:00 UTC";
+    private static final String VERSION = "3.10.0-zab, built on 2026-01-01 00:00 UTC";
 
     private static final Set<String> WITHOUT_QUORUM = Set.of("ruok", "environment", "monitor", "zabstate");
     /** The commands that readiness probes use. */

@@ -49,7 +49,7 @@ class FourLetterWordsTest {
 
     @Test
     void srvrAndStatListTheirFieldsInZooKeepersOrder() throws IOException {
-        String version = "Zookeeper version: 3\\.9\\.5-\\w+, built on .+\n";
+        String version = "Zookeeper version: 3\\.10\\.0-\\w+, built on .+\n";
         String summary =
                 "Latency min/avg/max: \\d+/[\\d.]+/\\d+\nReceived: 3\nSent: 3\nConnections: 2\nOutstanding: 0\n"
                         + "Zxid: 0x" + Long.toHexString(single.server().status().zxid())
@@ -77,7 +77,7 @@ class FourLetterWordsTest {
     void confEnviAndConsDescribeTheServerAndItsSessions() throws IOException {
         assertThat(ask("conf").lines())
                 .contains("clientPort=" + single.address().getPort(), "maxSessionTimeout=40000", "serverId=1");
-        assertThat(ask("envi")).startsWith("Environment:\nzookeeper.version=3.9.5-");
+        assertThat(ask("envi")).startsWith("Environment:\nzookeeper.version=3.10.0-");
         assertThat(ask("cons")).contains(",sid=0x" + Long.toHexString(session) + ",", ",to=40000");
     }
 
