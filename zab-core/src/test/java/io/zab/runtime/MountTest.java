@@ -290,19 +290,18 @@ class MountTest {
                 .snapshotEvery(1, 1);
     }
 
-    /** Proposes until the directory holds a snapshot of that format; for format 2, one with the section of the sum. */
-    private static void awaitSnapshot(Path directory, int format, Callable<?> write) throws Exception {
+    /** Proposes until the directory holds a snapshot above that size. The section of the sum has 100,000 bytes. */
+    private static void awaitSnapshot(Path directory, int bytesMin, Callable<?> write) throws Exception {
         long until = System.nanoTime() + WAIT.toNanos();
         while (true) {
             assertThat(until - System.nanoTime())
-                    .as("time left to see a snapshot of format " + format)
+                    .as("time left to see a snapshot above " + bytesMin + " bytes")
                     .isPositive();
             write.call();
             try (Stream<Path> files = Files.list(directory.resolve("snapshots"))) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".snap")).toList()) {
-                    byte[] bytes = Files.readAllBytes(file);
-                    if (bytes[3] == format && (format == 1 || bytes.length > 100_000)) {
+                    if (Files.size(file) > bytesMin) {
                         return;
                     }
                 }
@@ -313,9 +312,9 @@ class MountTest {
     }
 
     @Test
-    void snapshotFormatStaysAtOneUntilTheFirstActivation(@TempDir Path directory) throws Exception {
+    void untypedStateSurvivesTheFirstActivation(@TempDir Path directory) throws Exception {
         try (ZabNode node = single(directory).stateMachine(new Journal()).start()) {
-            awaitSnapshot(directory, 1, () -> node.propose(new byte[] {'a'}).get());
+            awaitSnapshot(directory, 0, () -> node.propose(new byte[] {'a'}).get());
         }
 
         Mount<Command, Long, Sum> first = sum(1);
@@ -323,7 +322,8 @@ class MountTest {
         long total;
         try (ZabNode unused =
                 single(directory).stateMachine(journal).mount(first).start()) {
-            awaitSnapshot(directory, 2, () -> first.propose(new Command.Add(1)).get());
+            awaitSnapshot(
+                    directory, 100_000, () -> first.propose(new Command.Add(1)).get());
             total = first.<Long>read(sum -> sum.total).get();
         }
 
@@ -340,7 +340,8 @@ class MountTest {
     void restoreThatLeavesBytesUnreadStopsTheNode(@TempDir Path directory) throws Exception {
         Mount<Command, Long, Sum> first = sum(1);
         try (ZabNode node = single(directory).mount(first).start()) {
-            awaitSnapshot(directory, 2, () -> first.propose(new Command.Add(1)).get());
+            awaitSnapshot(
+                    directory, 100_000, () -> first.propose(new Command.Add(1)).get());
             assertThatThrownBy(() -> node.propose(new byte[1]).get()).hasMessageContaining("has no stateMachine");
         }
         Sum careless = new Sum() {

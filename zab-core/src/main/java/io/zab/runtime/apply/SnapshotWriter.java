@@ -13,8 +13,6 @@ import io.zab.storage.ViewOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a snapshot or a checkpoint. The peer decides when to publish it. After a failure, the log grows until the retry. */
@@ -76,11 +74,7 @@ public final class SnapshotWriter {
         }
         // Closing makes the file durable. An abandoned snapshot is closed too, but never reported.
         try (OutputStream file = files.store().writeSnapshot(header, format)) {
-            CheckedOutputStream summed = new CheckedOutputStream(file, new CRC32C());
-            long bytes =
-                    ViewOutput.writeView(view, summed, job, () -> files.space().require(logReserveBytes));
-            runner.machines().storeLayouts(header.zxid(), summed.getChecksum().getValue(), job.views);
-            return bytes;
+            return ViewOutput.writeView(view, file, job, () -> files.space().require(logReserveBytes));
         } catch (Throwable t) {
             try {
                 files.store().discardSnapshot(header.zxid());

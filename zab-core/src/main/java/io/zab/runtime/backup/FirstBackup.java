@@ -49,10 +49,10 @@ public final class FirstBackup {
             Snapshot view = views.add(state);
             requireOutside(source, file);
             try (NewFile target = NewFile.create(file)) {
-                Snapshot whole = mount == null
-                        ? view
-                        : SnapshotSection.only(new MountVersion(mount.id(), mount.name(), mount.version()), view);
-                BackupFile.write(target, header(), mount == null ? 1 : 2, whole, () -> {}, () -> {});
+                MountVersion section = mount == null
+                        ? MountVersion.APPLICATION
+                        : new MountVersion(mount.id(), mount.name(), mount.version());
+                BackupFile.write(target, header(), 2, SnapshotSection.only(section, view), () -> {}, () -> {});
                 target.publish();
             }
             return POSITION;

@@ -12,7 +12,7 @@ import io.zab.runtime.apply.SnapshotRestore;
 import io.zab.runtime.mount.LayoutFiles;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
-import io.zab.runtime.mount.SnapshotLayoutFiles;
+import io.zab.runtime.mount.OldLayoutFiles;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.ondisk.OfflineDatabase;
 import io.zab.runtime.ondisk.OnDiskMachine;
@@ -123,7 +123,7 @@ final class OfflineReplay implements AutoCloseable {
         StoredHistory history = start.history();
         SnapshotHeader header = history.snapshot();
         Place base = header == null ? Place.NONE : header.place();
-        machines.useLayoutFiles(new SnapshotLayoutFiles(history.disk(), LOG::warn));
+        machines.useLayoutFiles(new OldLayoutFiles(history.disk(), LOG::warn));
         history.readSnapshot((format, state) -> restore(base.zxid(), format, state::open));
         machines.database().endRestore(base);
         if (start.missed() != null) {

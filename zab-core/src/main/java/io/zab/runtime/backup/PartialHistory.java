@@ -8,6 +8,7 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.mount.DeferredReplay;
+import io.zab.runtime.mount.LayoutFiles;
 import io.zab.storage.BackupFile;
 import io.zab.storage.StoredHistory;
 import io.zab.storage.disk.NewFile;
@@ -118,5 +119,6 @@ final class PartialHistory {
             throw new IOException(e.getMessage(), e);
         }
         DeferredReplay.writeEnd(out);
+        DeferredReplay.writeLayouts(out, new LayoutFiles(history.disk(), OfflineReplay.LOG::warn));
     }
 }

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.BitSet;
+import java.util.Optional;
 
 /**
- * Snapshot format 4: an earlier snapshot, if any, and the transactions that took effect after it. A salvage writes it
+ * Snapshot format 4: an earlier snapshot, if any, the transactions that took effect after it, and their layouts. A salvage writes it
  * without the application's code, and each node that restores it applies the transactions.
  */
 public final class DeferredReplay {
@@ -50,6 +52,30 @@ public final class DeferredReplay {
         out.writeInt(END);
     }
 
+    /** Follows {@link #writeEnd}. */
+    public static void writeLayouts(DataOutputStream out, LayoutFiles commands) throws IOException {
+        commands.readAll().write(out);
+    }
+
+    /** Reads the layouts of the commands, in another pass. */
+    private static StoredLayouts readLayouts(SnapshotSection.Source again) throws IOException {
+        try (DataInputStream in = again.open()) {
+            new SnapshotSection.Lengths(again).skipSections(in);
+            while (in.readInt() != END) {
+                readTransaction(in);
+            }
+            return StoredLayouts.read(in);
+        }
+    }
+
+    private static Transaction readTransaction(DataInputStream in) throws IOException {
+        return new Transaction(
+                new Zxid(in.readLong()),
+                PeerId.of(in.readInt()),
+                Instant.ofEpochMilli(in.readLong()),
+                ByteBuffer.wrap(in.readNBytes(in.readInt())).asReadOnlyBuffer());
+    }
+
     /** Like {@link MountTable#restore}, for state machines that are still empty. */
     static void restore(MountTable machines, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (in.readInt() > 0) {
@@ -59,12 +85,18 @@ public final class DeferredReplay {
             machines.restore(format, new DataInputStream(base), () -> lengths.open(0));
             base.skipRest();
         }
+        StoredLayouts layouts = readLayouts(again);
+        BitSet checked = new BitSet();
         for (int mount = in.readInt(); mount != END; mount = in.readInt()) {
-            Transaction transaction = new Transaction(
-                    new Zxid(in.readLong()),
-                    PeerId.of(in.readInt()),
-                    Instant.ofEpochMilli(in.readLong()),
-                    ByteBuffer.wrap(in.readNBytes(in.readInt())).asReadOnlyBuffer());
+            Transaction transaction = readTransaction(in);
+            MountSpec reader = machines.activeMount(mount);
+            if (reader != null && !checked.get(mount)) {
+                checked.set(mount);
+                Optional<String> refusal = layouts.refusalOfCommands(reader);
+                if (refusal.isPresent()) {
+                    throw new IOException(refusal.get());
+                }
+            }
             try {
                 machines.apply(mount, transaction);
                 // One transaction of a database may not hold the whole log. A crash discards the folder anyway.

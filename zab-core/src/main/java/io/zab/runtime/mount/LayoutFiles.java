@@ -7,12 +7,14 @@ import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the layout of each mount's commands from one start to the next. A file that cannot be used fails no start. */
 public final class LayoutFiles {
+    private static final String PREFIX = "layout-";
     private static final int BYTES_MAX = 4 << 20;
 
     private final Disk disk;
@@ -51,15 +53,36 @@ public final class LayoutFiles {
         return null;
     }
 
+    /**
+     * Stores the layouts for the next start, and returns the task that deletes the files which are new. Run it if this release
+     * cannot restore the snapshot. Otherwise the first release to try a restored backup would lock out the one that wrote it.
+     */
+    public Runnable storeAll(List<MountSpec> mounts) {
+        List<String> added = mounts.stream()
+                .map(LayoutFiles::nameOf)
+                .filter(name -> readIfPossible(name) == null)
+                .toList();
+        mounts.forEach(this::store);
+        return () -> added.forEach(this::delete);
+    }
+
+    private void delete(String name) {
+        try {
+            if (disk.exists(name)) {
+                disk.delete(name);
+            }
+        } catch (IOException e) {
+            warnOfError(name, e);
+        }
+    }
+
     /** Stores the mount's layout for the next start. */
     public void store(MountSpec mount) {
         String name = nameOf(mount);
         CodecLayout layout = CodecLayout.of(mount.codec()).orElse(null);
         try {
             if (layout == null) {
-                if (disk.exists(name)) {
-                    disk.delete(name); // It would be outdated when the mount next has a record codec.
-                }
+                delete(name); // It would be outdated when the mount next has a record codec.
             } else if (!layout.equals(read(name))) {
                 write(name, layout.toString());
             }
@@ -68,8 +91,20 @@ public final class LayoutFiles {
         }
     }
 
-    private static String nameOf(MountSpec mount) {
-        return "layout-" + mount.id();
+    /** Returns the stored layouts of all mounts' commands. */
+    StoredLayouts readAll() throws IOException {
+        List<StoredLayouts.Entry> entries = new ArrayList<>();
+        for (String name : disk.list("")) {
+            CodecLayout layout = name.matches(PREFIX + "\\d{1,5}") ? readIfPossible(name) : null;
+            if (layout != null) {
+                entries.add(new StoredLayouts.Entry(Integer.parseInt(name.substring(PREFIX.length())), "", layout));
+            }
+        }
+        return new StoredLayouts(entries);
+    }
+
+    static String nameOf(MountSpec mount) {
+        return PREFIX + mount.id();
     }
 
     private @Nullable CodecLayout readIfPossible(String name) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * A node's state machines, and the replicated record of which mounts are active. It routes transactions and combines
  * the machines' snapshots. Confined to the apply thread.
  *
- * <p>A snapshot of format 1 is the bytes of the application's {@link StateMachine}. Format 2 is a 32-bit count, then a
- * {@link MountVersion} and a {@link SnapshotSection} for each state machine that has data, and then the peers' kinds.
+ * <p>A snapshot of format 1 is the bytes of the {@link UnnamedMachine}. Format 2 is a 32-bit count, then a
+ * {@link MountVersion} and a {@link SnapshotSection} for each state machine that has data, and then a {@link SnapshotEnd}.
  * Format 3 is a {@link SkippedState} followed by format 2. Format 4 is a {@link DeferredReplay}. Format 5 is a {@link Checkpoint}.
  */
 public final class MountTable {
@@ -61,10 +62,11 @@ public final class MountTable {
     private int databaseMount = MountedDatabase.NO_MOUNT;
     private BiFunction<Integer, Snapshot, Snapshot> watcher = (id, view) -> view;
     private boolean inApply;
-    private @Nullable SnapshotLayoutFiles layoutFiles;
+    private @Nullable OldLayoutFiles layoutFiles;
+    private Runnable onFailedRestore = () -> {};
 
-    /** Checks the application's reads while {@link #restoreStored} runs. */
-    private @Nullable SnapshotLayouts storedLayouts;
+    /** While {@link #restoreStored} runs, the layouts for a snapshot that does not end with any. */
+    private SnapshotLayouts.Source layoutsInFile = _ -> StoredLayouts.NONE;
 
     /** Creates a table that never skips data. */
     public MountTable(@Nullable StateMachine application, List<MountSpec> mounts, Consumer<MountVersion> onActive) {
@@ -84,9 +86,14 @@ public final class MountTable {
         databaseMount = opened.mount();
     }
 
-    /** Call this before the first snapshot or restore. Without it, no snapshot's layouts are stored or checked. */
-    public void useLayoutFiles(SnapshotLayoutFiles files) {
+    /** Call this before the first restore from a data directory. */
+    public void useLayoutFiles(OldLayoutFiles files) {
         layoutFiles = files;
+    }
+
+    /** Sets the task that runs before {@link #restoreStored} throws. */
+    public void onFailedRestore(Runnable task) {
+        onFailedRestore = task;
     }
 
     public MountedDatabase database() {
@@ -126,7 +133,7 @@ public final class MountTable {
             return result;
         }
         // A correct node proposes nothing for an inactive mount. Every node ignores such a record alike.
-        MountSpec mount = active.containsKey(id) ? mounts.get(id) : null;
+        MountSpec mount = activeMount(id);
         if (mount == null) {
             return null;
         }
@@ -306,12 +313,16 @@ public final class MountTable {
                 : "the state machine of " + mount.descriptor().label();
     }
 
-    /** Format 1 is kept until the first activation, so that a downgrade stays possible. */
+    /** Format 1 has no room for layouts, so an application's state never has it. */
     public int snapshotFormat() {
         if (!skipped.isEmpty()) {
             return SkippedState.SNAPSHOT_FORMAT;
         }
-        return active.isEmpty() && application.fitsFormat1() ? 1 : 2;
+        return fitsFormat1() && application.kind() != MachineKind.APP ? 1 : 2;
+    }
+
+    private boolean fitsFormat1() {
+        return skipped.isEmpty() && active.isEmpty() && application.fitsFormat1();
     }
 
     /** Any thread. */
@@ -332,11 +343,11 @@ public final class MountTable {
         try {
             database.commit();
             if (snapshotFormat() == 1) {
-                Snapshot view = group.layouts.capture(application::snapshot);
+                Snapshot view = application.snapshot();
                 if (view == null) {
                     return null;
                 }
-                Snapshot watched = watcher.apply(0, group.layouts.watchView(group.add(view)));
+                Snapshot watched = watcher.apply(0, group.add(view));
                 return databaseMount == 0 ? databasePart.apply(watched) : watched;
             }
             return takeSections(group, null, databasePart);
@@ -377,19 +388,25 @@ public final class MountTable {
             OpenViews.Group group, @Nullable Snapshot databaseView, UnaryOperator<Snapshot> databasePart) {
         int replaced = databaseView == null ? MountedDatabase.NO_MOUNT : databaseMount;
         Map<MountVersion, Snapshot> views = new LinkedHashMap<>();
-        if (application.hasSection()) {
-            Snapshot view = replaced == 0 ? databaseView : group.layouts.capture(application::snapshot);
-            views.put(application.section(), group.layouts.watchView(group.add(view)));
+        List<SnapshotLayouts> layouts = new ArrayList<>();
+        BiConsumer<MountVersion, Supplier<@Nullable Snapshot>> take = (version, state) -> {
+            SnapshotLayouts used = new SnapshotLayouts(version.id());
+            Snapshot view = version.id() == replaced ? databaseView : used.capture(state);
+            if (version.id() != 0) {
+                Objects.requireNonNull(view, "snapshot of " + version.label() + " returned null");
+            }
+            layouts.add(used);
+            views.put(version, used.watchView(group.add(view)));
+        };
+        if (databaseView == null && fitsFormat1()) {
+            // Readers treat a section without a name like format 1.
+            take.accept(MountVersion.APPLICATION, application::snapshot);
+        } else if (application.hasSection()) {
+            take.accept(application.section(), application::snapshot);
         }
         for (MountVersion version : active.values()) {
-            // zab's own mounts version their snapshots, so their layouts are dropped.
-            SnapshotLayouts layouts = version.id() <= APPLICATION_ID_MAX ? group.layouts : new SnapshotLayouts();
-            Snapshot view = version.id() == replaced
-                    ? databaseView
-                    : layouts.capture(
-                            Objects.requireNonNull(mounts.get(version.id())).machine()::snapshot);
-            Objects.requireNonNull(view, "snapshot of " + version.label() + " returned null");
-            views.put(version, layouts.watchView(group.add(view)));
+            take.accept(
+                    version, Objects.requireNonNull(mounts.get(version.id())).machine()::snapshot);
         }
         views.replaceAll((version, view) -> {
             Snapshot section =
@@ -397,7 +414,7 @@ public final class MountTable {
             return version.id() == databaseMount ? databasePart.apply(section) : section;
         });
         Snapshot omitted = skipped.snapshot();
-        Snapshot kinds = application.snapshotKinds();
+        List<PeerKind> kinds = application.snapshotKinds();
         return out -> {
             omitted.writeTo(out);
             out.writeInt(views.size());
@@ -405,33 +422,32 @@ public final class MountTable {
                 view.getKey().write(out);
                 view.getValue().writeTo(out);
             }
-            kinds.writeTo(out);
+            new SnapshotEnd(kinds, SnapshotLayouts.writtenBy(layouts)).write(out);
         };
     }
 
-    /** Stores the layouts with which a group has written the node's own snapshot. Any thread. */
-    public void storeLayouts(Zxid zxid, long checksum, OpenViews.Group group) {
-        if (layoutFiles != null) {
-            layoutFiles.store(zxid, checksum, group.layouts.written());
-        }
-    }
-
-    /** Like {@link #restore(int, DataInputStream, SnapshotSection.Source)}, but fails a read that contradicts the stored layouts. */
+    /** Like {@link #restore(int, DataInputStream, SnapshotSection.Source)}, for a snapshot in the data directory. */
     public void restoreStored(Zxid zxid, int format, DataInputStream in, SnapshotSection.Source again)
             throws IOException {
-        storedLayouts = layoutFiles == null ? null : layoutFiles.load(zxid, again);
+        OldLayoutFiles files = layoutFiles;
+        layoutsInFile = mount -> files == null ? StoredLayouts.NONE : files.load(zxid, again, mount);
         try {
             restore(format, in, again);
+        } catch (IOException | RuntimeException e) {
+            onFailedRestore.run();
+            throw e;
         } finally {
-            storedLayouts = null;
+            layoutsInFile = _ -> StoredLayouts.NONE;
         }
     }
 
-    private WholeRestore.Target checked(int id, WholeRestore.Target restore) {
-        return storedLayouts == null || id > APPLICATION_ID_MAX ? restore : storedLayouts.watchRestore(restore);
+    /** Returns the mount that would apply a command with this id now, if any. */
+    @Nullable
+    MountSpec activeMount(int id) {
+        return active.containsKey(id) ? mounts.get(id) : null;
     }
 
-    /** Restores all state machines, each of which must read all its bytes. The caller must first end their {@link #views}. */
+    /** Restores all state machines, each of which must read all its bytes, and must not misread a record. The caller must first end their {@link #views}. */
     public void restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (format != Checkpoint.SNAPSHOT_FORMAT) {
             restore(format, in, again, MountedDatabase.NO_MOUNT);
@@ -458,9 +474,9 @@ public final class MountTable {
 
     private void restore(int format, DataInputStream in, SnapshotSection.Source again, int kept) throws IOException {
         if (format == 1) {
-            application.restoreKinds(InputStream.nullInputStream());
+            application.restoreKinds(List.of());
             countSnapshot(0, in.available() > 0);
-            restoreApplication("", in, again);
+            restoreApplication("", in, again, layoutsInFile);
         } else if (format == DeferredReplay.SNAPSHOT_FORMAT) {
             // It starts a cluster's history, so no node has earlier state. Transactions would not replace such state.
             if (application.isUsed() || !active.isEmpty()) {
@@ -485,6 +501,7 @@ public final class MountTable {
 
     private void restoreSections(DataInputStream in, SnapshotSection.Source again, int kept) throws IOException {
         SnapshotSection.Lengths lengths = new SnapshotSection.Lengths(again);
+        SnapshotLayouts.Source layouts = id -> lengths.layouts().isEmpty() ? layoutsInFile.load(id) : lengths.layouts();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
             MountVersion version = MountVersion.read(in);
@@ -500,16 +517,18 @@ public final class MountTable {
                 }
                 section.skipRest();
             } else if (version.id() == 0) {
-                restoreApplication(version.name(), section, reopened);
+                restoreApplication(version.name(), section, reopened, layouts);
             } else {
-                restoreMount(version, section, reopened);
+                restoreMount(version, section, reopened, layouts);
             }
         }
-        application.restoreKinds(in);
+        application.restoreKinds(SnapshotEnd.read(in).kinds());
     }
 
-    private void restoreApplication(String writer, InputStream state, SnapshotSection.Source again) throws IOException {
-        WholeRestore.Target target = checked(0, application.machine::restore);
+    private void restoreApplication(
+            String writer, InputStream state, SnapshotSection.Source again, SnapshotLayouts.Source layouts)
+            throws IOException {
+        WholeRestore.Target target = new SnapshotLayouts(0, layouts).watchRestore(application.machine::restore);
         application.restore(writer, state, again, () -> WholeRestore.run(target, state, retry(0, again)));
     }
 
@@ -522,17 +541,21 @@ public final class MountTable {
         };
     }
 
-    private void restoreMount(MountVersion version, SnapshotSection.Reader section, SnapshotSection.Source again)
+    private void restoreMount(
+            MountVersion version,
+            SnapshotSection.Reader section,
+            SnapshotSection.Source again,
+            SnapshotLayouts.Source layouts)
             throws IOException {
         MountSpec mount = activate(version);
         if (mount == null) {
             section.skipRest();
             return;
         }
+        WholeRestore.Target target = new SnapshotLayouts(version.id(), layouts).watchRestore(mount.machine()::restore);
         long unread;
         try {
-            unread = WholeRestore.run(
-                    checked(version.id(), mount.machine()::restore), section, retry(version.id(), again));
+            unread = WholeRestore.run(target, section, retry(version.id(), again));
         } catch (IOException | RuntimeException e) {
             throw new IOException(version.label() + " threw " + RestoreFailures.explain(e), e);
         }

@@ -91,9 +91,6 @@ public final class OpenViews {
 
         private final Runnable onCancel;
 
-        /** The record codecs that the application's views have used. */
-        final SnapshotLayouts layouts = new SnapshotLayouts();
-
         private Group(Runnable onCancel) {
             this.onCancel = onCancel;
         }

@@ -4,33 +4,43 @@ import io.zab.Snapshot;
 import io.zab.codec.CodecWatch;
 import io.zab.storage.WholeRestore;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the record codecs of the application while one snapshot is written or restored. One thread uses it at a time. */
+/** Follows the record codecs of one state machine while its snapshot is written or restored. One thread uses it at a time. */
 final class SnapshotLayouts extends CodecWatch {
+    /** Provides the layouts that a state machine's snapshot was written with. */
+    interface Source {
+        StoredLayouts load(int mount) throws IOException;
+    }
+
     private final Set<Class<?>> written = new HashSet<>();
-    private final Map<Class<?>, Optional<String>> refusals = new HashMap<>();
-    private final Function<Class<?>, Optional<String>> check;
+    private final Set<Class<?>> accepted = new HashSet<>();
+    private final int mount;
+    private final Source source;
+    private @Nullable StoredLayouts stored;
 
     /** Creates one that accepts every read. */
-    SnapshotLayouts() {
-        this(type -> Optional.empty());
+    SnapshotLayouts(int mount) {
+        this(mount, _ -> StoredLayouts.NONE);
     }
 
-    /** @param check returns why a type must not be read from the snapshot */
-    SnapshotLayouts(Function<Class<?>, Optional<String>> check) {
-        this.check = check;
+    /** @param source is called at the first read with a record codec, because it needs another pass over the snapshot */
+    SnapshotLayouts(int mount, Source source) {
+        this.mount = mount;
+        this.source = source;
     }
 
-    Set<Class<?>> written() {
-        return written;
+    /** Returns the layouts that these state machines have written with. zab's own mounts version their snapshots instead. */
+    static StoredLayouts writtenBy(List<SnapshotLayouts> machines) {
+        return new StoredLayouts(machines.stream()
+                .filter(machine -> machine.mount <= MountTable.APPLICATION_ID_MAX)
+                .flatMap(machine -> machine.written.stream().map(type -> StoredLayouts.Entry.of(machine.mount, type)))
+                .toList());
     }
 
     /** Watches {@code snapshot()}, which may encode the state at once. */
@@ -56,14 +66,16 @@ final class SnapshotLayouts extends CodecWatch {
     }
 
     WholeRestore.Target watchRestore(WholeRestore.Target restore) {
-        return in -> {
-            begin();
-            try {
-                restore.restore(in);
-            } finally {
-                end();
-            }
-        };
+        return mount > MountTable.APPLICATION_ID_MAX
+                ? restore
+                : in -> {
+                    begin();
+                    try {
+                        restore.restore(in);
+                    } finally {
+                        end();
+                    }
+                };
     }
 
     @Override
@@ -74,9 +86,16 @@ final class SnapshotLayouts extends CodecWatch {
     @Override
     protected void onRead(Class<?> type) throws IOException {
         // A restore that converts old values may read back the new ones that it has encoded.
-        Optional<String> refusal = written.contains(type) ? Optional.empty() : refusals.computeIfAbsent(type, check);
+        if (written.contains(type) || accepted.contains(type)) {
+            return;
+        }
+        if (stored == null) {
+            stored = source.load(mount);
+        }
+        Optional<String> refusal = stored.refusal(mount, type);
         if (refusal.isPresent()) {
             throw new IOException(refusal.get());
         }
+        accepted.add(type);
     }
 }

@@ -24,9 +24,11 @@ public final class SnapshotSection {
     /** Returns a snapshot of format 2 that has the state of one mount. */
     public static Snapshot only(MountVersion mount, Snapshot state) {
         return out -> {
+            SnapshotLayouts layouts = new SnapshotLayouts(mount.id());
             out.writeInt(1);
             mount.write(out);
-            framed(state).writeTo(out);
+            framed(layouts.watchView(state)).writeTo(out);
+            new SnapshotEnd(List.of(), SnapshotLayouts.writtenBy(List.of(layouts))).write(out);
         };
     }
 
@@ -81,11 +83,12 @@ public final class SnapshotSection {
 
     /**
      * The lengths of a snapshot's sections. The format does not store them, so they are measured in a second pass over
-     * the snapshot, and only if a state machine calls {@code available()}.
+     * the snapshot, and only if a state machine calls {@code available()} or reads with a record codec.
      */
     static final class Lengths {
         private final Source source;
         private @Nullable List<Long> measured;
+        private @Nullable StoredLayouts layouts;
 
         Lengths(Source source) {
             this.source = source;
@@ -115,16 +118,33 @@ public final class SnapshotSection {
 
         long of(int section) throws IOException {
             if (measured == null) {
-                List<Long> lengths = new ArrayList<>();
                 try (DataInputStream in = source.open()) {
-                    for (int left = in.readInt(); left > 0; left--) {
-                        MountVersion.read(in);
-                        lengths.add(new Reader(in, this, lengths.size()).skipRest());
-                    }
+                    return skipSections(in).get(section);
                 }
-                measured = lengths;
             }
             return measured.get(section);
+        }
+
+        /** Reads the layouts that follow the sections, in another pass. */
+        StoredLayouts layouts() throws IOException {
+            if (layouts == null) {
+                try (DataInputStream in = source.open()) {
+                    skipSections(in);
+                    layouts = SnapshotEnd.read(in).layouts();
+                }
+            }
+            return layouts;
+        }
+
+        /** Reads a snapshot up to the end of its last section, and returns the lengths. */
+        List<Long> skipSections(DataInputStream in) throws IOException {
+            List<Long> lengths = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                MountVersion.read(in);
+                lengths.add(new Reader(in, this, lengths.size()).skipRest());
+            }
+            measured = lengths;
+            return lengths;
         }
     }
 

@@ -118,30 +118,15 @@ public final class UnnamedMachine implements MachineView {
         announced.remove(peer);
     }
 
-    Snapshot snapshotKinds() {
+    List<PeerKind> snapshotKinds() {
         List<PeerKind> view = new ArrayList<>();
         announced.forEach((peer, theirs) -> view.add(new PeerKind(peer, theirs)));
-        return out -> {
-            if (!view.isEmpty()) {
-                out.writeInt(view.size());
-                for (PeerKind entry : view) {
-                    entry.write(out);
-                }
-            }
-        };
+        return view;
     }
 
-    /** Reads the rest of a snapshot, which may be empty. */
-    void restoreKinds(InputStream rest) throws IOException {
-        byte[] bytes = rest.readAllBytes();
+    void restoreKinds(List<PeerKind> stored) {
         Map<PeerId, MachineKind> kinds = new TreeMap<>();
-        if (bytes.length > 0) {
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-            for (int left = in.readInt(); left > 0; left--) {
-                PeerKind entry = PeerKind.read(in);
-                kinds.put(entry.peer(), entry.kind());
-            }
-        }
+        stored.forEach(entry -> kinds.put(entry.peer(), entry.kind()));
         announced.putAll(kinds);
         lastKnown.putAll(kinds);
         announced.keySet().retainAll(kinds.keySet());
@@ -219,7 +204,7 @@ public final class UnnamedMachine implements MachineView {
     /**
      * Restores or skips a section.
      *
-     * @param writer the section's name, which is empty in format 1 and up to 0.3.0
+     * @param writer the section's name, which is empty in format 1, in place of it, and up to 0.3.0
      * @param again opens the section once more
      */
     void restore(String writer, InputStream state, SnapshotSection.Source again, Loader loader) throws IOException {

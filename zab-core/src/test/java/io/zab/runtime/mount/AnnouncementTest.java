@@ -48,9 +48,9 @@ class AnnouncementTest {
 
         UnnamedMachine machine = new UnnamedMachine(null, true, new SkippedState(() -> false, reason -> {}));
         byte[] stored = HexFormat.of().parseHex("000000010003" + name + "00000001");
-        machine.restoreKinds(new ByteArrayInputStream(stored));
+        machine.restoreKinds(SnapshotEnd.read(new ByteArrayInputStream(stored)).kinds());
         ByteArrayOutputStream written = new ByteArrayOutputStream();
-        machine.snapshotKinds().writeTo(new DataOutputStream(written));
+        new SnapshotEnd(machine.snapshotKinds(), StoredLayouts.NONE).write(new DataOutputStream(written));
         assertThat(machine.kindOf(PeerId.of(3))).isEqualTo(kind);
         assertThat(written.toByteArray()).isEqualTo(stored);
     }

@@ -81,6 +81,19 @@ class MountFormatsTest {
     }
 
     @Test
+    void layoutsFollowAnEmptyListOfKinds() throws IOException {
+        record Total(long sum) {}
+        var end = new SnapshotEnd(List.of(), new StoredLayouts(List.of(StoredLayouts.Entry.of(7, Total.class))));
+        String stored = hex(end::write);
+
+        assertThat(stored)
+                .isEqualTo("00000000" + "00000001" + "0007" + hex(out -> out.writeUTF(Total.class.getName()))
+                        + "00000020" + hex(out -> out.writeBytes("value: record Total\n  sum: long\n")));
+        assertThat(SnapshotEnd.read(new ByteArrayInputStream(HexFormat.of().parseHex(stored + "ff"))))
+                .isEqualTo(end);
+    }
+
+    @Test
     void snapshotSectionFormatIsStable() throws IOException {
         MountSpec spec =
                 new MountSpec(1, "sum", 2, Codec.longs(), new Constant(), new MountListener() {}, false, host -> {});

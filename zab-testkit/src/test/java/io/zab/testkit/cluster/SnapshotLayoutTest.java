@@ -14,6 +14,8 @@ import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import io.zab.storage.StoredHistory;
+import io.zab.storage.disk.FileDisk;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Releases whose snapshots have a record of the same name. Each release is compiled, and has its own class loader. */
@@ -48,6 +52,11 @@ class SnapshotLayoutTest {
     private static final String SWAPPED = "record State(long limit, long balance) {}";
     private static final String EXTENDED = "record State(long balance, long limit, @io.zab.Since(2) long fee) {}";
     private static final String KEPT = SWAPPED + " record StateV1(long balance, long limit) {}";
+    private static final String LAYOUT = """
+            value: record State
+              balance: long
+              limit: long
+            """;
     private static final Map<String, ClassLoader> RELEASES = new HashMap<>();
 
     @TempDir
@@ -104,6 +113,43 @@ class SnapshotLayoutTest {
         @Override
         public void restore(DataInputStream in) throws IOException {
             balance = balanceOf(codec(type).decode(in.readAllBytes()));
+        }
+    }
+
+    /** Writes the bytes of the first release without a codec, so its snapshots have no layouts. */
+    private static class PlainBank extends Bank {
+        PlainBank() {
+            super(type(FIRST, "State"));
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long copy = balance;
+            return out -> {
+                out.writeLong(copy);
+                out.writeLong(5000);
+            };
+        }
+    }
+
+    /** Has the record as its command. */
+    private static class Ledger implements TypedStateMachine<Object, Long> {
+        long balance;
+
+        @Override
+        public Long apply(Object deposit, Transaction transaction) {
+            return balance += balanceOf(deposit);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long copy = balance;
+            return out -> out.writeLong(copy);
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            balance = in.readLong();
         }
     }
 
@@ -195,15 +241,129 @@ class SnapshotLayoutTest {
         assertThat(run(bank(FIRST), 1)).isEqualTo(22);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backupIsRefusedByALoadAndByTheRestoredNode(boolean created, @TempDir Path files) throws Exception {
+        Path backup = files.resolve("backup");
+        Bank first = bank(FIRST);
+        if (created) {
+            first.balance = 20;
+            Backups.create(mountOf(1, first), first.snapshot(), backup);
+        } else {
+            var mount = mountOf(1, first);
+            try (ZabNode node = builder().mount(mount).start()) {
+                mount.propose(20L).get();
+                node.admin().backup(backup, WAIT).get();
+            }
+        }
+        restore(backup, files);
+
+        assertThatThrownBy(() -> Backups.load(backup, mountOf(1, bank(SWAPPED))))
+                .hasMessageContaining("would misread");
+        assertRefused(mountOf(1, bank(SWAPPED)));
+        assertThat(balanceAfterStart(bank(FIRST))).isEqualTo(20);
+    }
+
     @Test
-    void deletesTheFilesOfDeletedSnapshots() throws Exception {
+    void refusesTheCreatedBackupOfAnUntypedStateMachine(@TempDir Path files) throws Exception {
+        Backups.create(bank(FIRST).snapshot(), files.resolve("backup"));
+        restore(files.resolve("backup"), files);
+
+        try (ZabNode node = builder().stateMachine(new Untyped(bank(SWAPPED))).start()) {
+            assertThatThrownBy(() -> node.awaitReady(WAIT)).hasMessageContaining("would misread");
+        }
+        try (ZabNode node = builder().stateMachine(new Untyped(bank(FIRST))).start()) {
+            node.awaitReady(WAIT);
+        }
+    }
+
+    @Test
+    void refusesTheSnapshotInsideASalvageUpToARecord(@TempDir Path files) throws Exception {
         run(bank(FIRST), 20);
-        Path own = layoutFiles(data).get(0);
-        Path orphan = Files.copy(own, data.resolve("snapshot-layout-0000000000000001"));
+        salvageUpToTheEnd(files);
 
-        run(bank(FIRST), 1);
+        assertRefused(mountOf(1, bank(SWAPPED)));
+        assertThat(balanceAfterStart(bank(FIRST))).isEqualTo(20);
+    }
 
-        assertThat(layoutFiles(data)).hasSize(2).contains(own).doesNotContain(orphan);
+    @Test
+    void refusesTheCommandsInsideASalvageUpToARecord(@TempDir Path files) throws Exception {
+        var first = ledger(FIRST);
+        try (ZabNode _ = builder().mount(first).start()) {
+            first.propose(create(type(FIRST, "State"), 20)).get();
+        }
+        salvageUpToTheEnd(files);
+
+        assertRefused(ledger(SWAPPED));
+        var extended = ledger(EXTENDED);
+        try (ZabNode _ = builder().mount(extended).start()) {
+            assertThat(extended.<Long>read(it -> it.balance).get()).isEqualTo(20);
+        }
+    }
+
+    @Test
+    void nodeThatCopiesASnapshotStopsAndTheOthersGoOn() {
+        var cluster = startCluster(1);
+        for (int i = 0; i < 4; i++) {
+            cluster.get(1).propose(5L).join();
+            cluster.node(1).admin().takeSnapshot(WAIT).join();
+            cluster.restart(1);
+            cluster.awaitReady(1);
+        }
+        release = () -> bank(SWAPPED);
+
+        assertThatThrownBy(() -> cluster.awaitReady(cluster.addObserver())).hasStackTraceContaining("would misread");
+        assertThat(cluster.get(1).propose(1L).join()).isEqualTo(21);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "record Account(long limit, long balance) {} | Account",
+                "class Moved { record State(long balance, double limit) {} } | Moved$State"
+            })
+    void refusesAChangedRecordThatWasAlsoRenamedOrMoved(String source, String name) throws Exception {
+        run(bank(FIRST), 20);
+
+        assertRefused(mountOf(1, new Bank(type(source, name))));
+    }
+
+    @Test
+    void acceptsARenamedRecord() throws Exception {
+        run(bank(FIRST), 20);
+
+        assertThat(run(new Bank(type("record Account(long amount, long limit) {}", "Account")), 1))
+                .isEqualTo(21);
+    }
+
+    /** A release may stream the parts of a record that it used to read at once. */
+    @Test
+    void acceptsAnotherRecordThatReadsAPartOfTheStoredOne() throws Exception {
+        run(bank(FIRST), 20);
+        Bank streaming = new Bank(type("record Part(long balance) {}", "Part")) {
+            @Override
+            public void restore(DataInputStream in) throws IOException {
+                super.restore(in);
+                in.readLong();
+            }
+        };
+
+        assertThat(balanceAfterStart(streaming)).isEqualTo(20);
+    }
+
+    /** The override for a change that is safe. Here the release has corrected two names that were mixed up. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", @io.zab.Since(2) long fee"})
+    void wrapperAcceptsAChangeAndIsCheckedFromThenOn(String addition) throws Exception {
+        String wrapper = " record Accepted(State account) {}";
+        String first = FIRST.replace(") {}", addition + ") {}");
+        run(bank(first), 20);
+
+        assertThat(run(new Bank(type(SWAPPED.replace(") {}", addition + ") {}") + wrapper, "Accepted")), 1))
+                .isEqualTo(5001);
+
+        assertRefused(mountOf(1, new Bank(type(first + wrapper, "Accepted"))));
     }
 
     @Test
@@ -254,38 +414,40 @@ class SnapshotLayoutTest {
                 .isEqualTo(21);
     }
 
-    /** Releases up to 0.16.0 write no file, and deleting it is the override. */
     @Test
-    void snapshotWithoutItsFileIsUncheckedAndDoesNotBlockTheRollback() throws Exception {
-        run(bank(FIRST), 20);
-        for (Path file : layoutFiles(data)) {
-            Files.delete(file);
-        }
+    void snapshotWithoutLayoutsIsUnchecked() throws Exception {
+        run(new PlainBank(), 20);
 
         assertThat(balanceAfterStart(bank(SWAPPED))).isEqualTo(5000);
         assertThat(balanceAfterStart(bank(FIRST))).isEqualTo(20);
     }
 
     @Test
-    void ignoresAMalformedFile() throws Exception {
-        run(bank(FIRST), 20);
-        for (Path file : layoutFiles(data)) {
-            Files.writeString(file, Files.readString(file).replace("long", "novel"));
+    void fileBesideASnapshotIsCheckedUntilThatSnapshotIsGone() throws Exception {
+        writeSnapshotWithFile(0, LAYOUT);
+        assertRefused(mountOf(1, bank(SWAPPED)));
+        assertThatThrownBy(() -> Backups.load(data, mountOf(1, bank(SWAPPED)))).hasMessageContaining("would misread");
+
+        Path old = snapshots(data).getFirst();
+        while (Files.exists(old)) {
+            assertThat(run(bank(FIRST), 0)).isEqualTo(20);
         }
+        balanceAfterStart(bank(FIRST));
+
+        assertThat(list(data, "snapshot-layout-")).isEmpty();
+    }
+
+    @Test
+    void ignoresAMalformedFile() throws Exception {
+        writeSnapshotWithFile(0, LAYOUT.replace("long", "novel"));
 
         assertThat(balanceAfterStart(bank(FIRST))).isEqualTo(20);
     }
 
     /** A received or repaired snapshot can have the position of one that the node once wrote. */
     @Test
-    void ignoresTheFileOfAnotherSnapshotAtTheSamePosition(@TempDir Path files) throws Exception {
-        run(bank(SWAPPED), 20);
-        List<Path> stale = layoutFiles(data);
-        data = files;
-        run(bank(FIRST), 20);
-        for (Path file : layoutFiles(data)) {
-            Files.write(file, Files.readAllBytes(stale.get(0)));
-        }
+    void ignoresTheFileOfAnotherSnapshotAtTheSamePosition() throws Exception {
+        writeSnapshotWithFile(1, LAYOUT.replace("limit: long", "limit: double"));
 
         assertThat(balanceAfterStart(bank(FIRST))).isEqualTo(20);
     }
@@ -335,13 +497,42 @@ class SnapshotLayoutTest {
         return cluster;
     }
 
-    private void assertRefused(Mount<Long, Long, Bank> mount) throws IOException {
+    private void assertRefused(Mount<?, ?, ?> mount) {
         List<Path> before = snapshots(data);
         try (ZabNode node = builder().mount(mount).start()) {
-            assertThatThrownBy(() -> node.awaitReady(WAIT))
-                    .hasMessageContainingAll("would misread", "delete the file snapshot-layout-");
+            assertThatThrownBy(() -> node.awaitReady(WAIT)).hasMessageContaining("would misread");
         }
         assertThat(snapshots(data)).isEqualTo(before);
+    }
+
+    private void restore(Path backup, Path parent) {
+        data = parent.resolve("restored");
+        Backups.restore(backup, data, "default", 1, Backups.verify(backup), 1 << 27);
+    }
+
+    private void salvageUpToTheEnd(Path parent) {
+        Path backup = parent.resolve("backup");
+        Backups.salvageUpTo(
+                data, Backups.planSalvage(data, Backups.planSalvage(data).zxid()), backup);
+        restore(backup, parent);
+    }
+
+    /** Leaves what 0.17.0 leaves: a snapshot without layouts, and a file that has them after the snapshot's checksum. */
+    private void writeSnapshotWithFile(long checksumError, String layout) throws Exception {
+        run(new PlainBank(), 20);
+        CRC32C checksum = new CRC32C();
+        try (FileDisk disk = FileDisk.readOnly(data);
+                StoredHistory history = StoredHistory.open(disk)) {
+            history.readSnapshot((_, state) -> checksum.update(state.open().readAllBytes()));
+            Files.writeString(
+                    data.resolve("snapshot-layout-%016x"
+                            .formatted(history.snapshot().zxid().value())),
+                    checksum.getValue() + checksumError + "\n\nState\n" + layout);
+        }
+    }
+
+    private static Mount<Object, Long, Ledger> ledger(String source) {
+        return Mount.of(1, "ledger", 2, codec(type(source, "State")), new Ledger());
     }
 
     /** Starts a node, adds an amount, takes a snapshot, and returns the balance. */
@@ -389,10 +580,6 @@ class SnapshotLayoutTest {
                 super.restore(in);
             }
         };
-    }
-
-    private static List<Path> layoutFiles(Path directory) {
-        return list(directory, "snapshot-layout-");
     }
 
     private static List<Path> snapshots(Path directory) {

@@ -1,0 +1,139 @@
+package io.zab.runtime.mount;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.zab.Codec;
+import io.zab.codec.CodecLayout;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The layouts with which a snapshot ends. They decide whether this release may read it with a record codec. Immutable. */
+record StoredLayouts(List<Entry> entries) {
+    static final StoredLayouts NONE = new StoredLayouts(List.of());
+
+    /** @param type the binary name of the codec's class, or empty for the mount's commands */
+    record Entry(int mount, String type, CodecLayout layout) {
+        static Entry of(int mount, Class<?> type) {
+            return new Entry(mount, type.getName(), layoutOf(type));
+        }
+    }
+
+    StoredLayouts {
+        entries = entries.stream()
+                .sorted(Comparator.comparingInt(Entry::mount).thenComparing(Entry::type))
+                .toList();
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /** Writes nothing if there are no layouts. */
+    void write(DataOutputStream out) throws IOException {
+        if (!isEmpty()) {
+            out.writeInt(entries.size());
+        }
+        for (Entry entry : entries) {
+            byte[] text = entry.layout().toString().getBytes(UTF_8);
+            out.writeShort(entry.mount());
+            out.writeUTF(entry.type());
+            out.writeInt(text.length);
+            out.write(text);
+        }
+    }
+
+    /** Reads what {@link #write} wrote at the end of a stream. */
+    static StoredLayouts read(DataInputStream in) throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        for (int left = in.available() > 0 ? in.readInt() : 0; left > 0; left--) {
+            int mount = in.readUnsignedShort();
+            String type = in.readUTF();
+            String text = new String(in.readNBytes(in.readInt()), UTF_8);
+            try {
+                entries.add(new Entry(mount, type, CodecLayout.parse(text)));
+            } catch (IllegalArgumentException unknownType) {
+                // A newer zab wrote it, so this version cannot prove a change.
+            }
+        }
+        return new StoredLayouts(entries);
+    }
+
+    /** Returns why the mount's {@code restore} must not read with the codec of this class. */
+    Optional<String> refusal(int mount, Class<?> type) {
+        List<Entry> stored =
+                entries.stream().filter(entry -> entry.mount() == mount).toList();
+        CodecLayout now = layoutOf(type);
+        // A renamed record may have taken the name of another one.
+        if (stored.stream().anyMatch(entry -> contentOf(entry.layout()).equals(contentOf(now)))) {
+            return Optional.empty();
+        }
+        List<Entry> earlier = stored.stream()
+                .filter(entry -> entry.type().equals(type.getName()))
+                .toList();
+        if (earlier.isEmpty()) {
+            earlier =
+                    stored.stream().filter(entry -> hasBecome(entry, type, now)).toList();
+        }
+        String change =
+                type.getName() + " has changed since the snapshot was written, so this release would misread it";
+        String override = "pass Codec.records a new record whose only component is a " + type.getSimpleName();
+        return earlier.size() == 1
+                ? refusal(change, override, earlier.getFirst().layout(), now)
+                : Optional.empty();
+    }
+
+    /** Returns why the mount must not decode the commands that follow the snapshot in a salvaged backup. */
+    Optional<String> refusalOfCommands(MountSpec mount) {
+        String change = "the commands of " + mount.descriptor().label()
+                + " have changed since the salvaged log was written, so this release would misread them";
+        String override =
+                "delete the file " + LayoutFiles.nameOf(mount) + " in the salvaged directory, and salvage it again";
+        return CodecLayout.of(mount.codec())
+                .flatMap(now -> entries.stream()
+                        .filter(entry -> entry.mount() == mount.id())
+                        .findFirst()
+                        .flatMap(entry -> refusal(change, override, entry.layout(), now)));
+    }
+
+    private static Optional<String> refusal(String change, String override, CodecLayout before, CodecLayout now) {
+        List<String> misreadings = LayoutFiles.misreadings(before, now);
+        return misreadings.isEmpty()
+                ? Optional.empty()
+                : Optional.of(change + ". Use the release that wrote the data. " + String.join(". ", misreadings)
+                        + ". If this release is the correct one, " + override);
+    }
+
+    /** Returns whether a stored class is gone, and the given one has its simple name, or its components in another order. */
+    private static boolean hasBecome(Entry stored, Class<?> type, CodecLayout now) {
+        String name = stored.type();
+        String simpleName = name.substring(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
+        if (!simpleName.equals(type.getSimpleName())
+                && !sorted(contentOf(stored.layout())).equals(sorted(contentOf(now)))) {
+            return false;
+        }
+        try {
+            Class.forName(name, false, type.getClassLoader());
+            return false;
+        } catch (ClassNotFoundException | LinkageError gone) {
+            return true;
+        }
+    }
+
+    /** Omits the first line, which has the record's name. */
+    private static List<String> contentOf(CodecLayout layout) {
+        return layout.toString().lines().skip(1).toList();
+    }
+
+    private static List<String> sorted(List<String> lines) {
+        return lines.stream().sorted().toList();
+    }
+
+    private static CodecLayout layoutOf(Class<?> type) {
+        return CodecLayout.of(Codec.records(type)).orElseThrow();
+    }
+}
