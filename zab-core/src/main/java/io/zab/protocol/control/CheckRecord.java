@@ -21,8 +21,16 @@ public sealed interface CheckRecord extends Announcement {
      */
     record Prepare(boolean atStart) implements CheckRecord {}
 
-    /** Replies to a {@link Prepare}. A busy node is still writing a view. */
-    record Prepared(Zxid prepare, boolean busy) implements CheckRecord {}
+    /**
+     * Replies to a {@link Prepare}. A busy node is still writing a view.
+     *
+     * @param advancing whether a busy node has written some of it since its last reply; a trailing byte, present only if true
+     */
+    record Prepared(Zxid prepare, boolean busy, boolean advancing) implements CheckRecord {
+        public Prepared(Zxid prepare, boolean busy) {
+            this(prepare, busy, false);
+        }
+    }
 
     /**
      * Makes the nodes hash their states after this batch, unless a comparison has begun since {@code prepare}.
@@ -102,6 +110,7 @@ public sealed interface CheckRecord extends Announcement {
             putTrailingBit(out.put((byte) 1), it.atStart);
         } else if (this instanceof Prepared it) {
             out.put((byte) 2).putLong(it.prepare.value()).put(bit(it.busy));
+            putTrailingBit(out, it.advancing);
         } else if (this instanceof Compare it) {
             out.put((byte) 3)
                     .putLong(it.prepare.value())
@@ -140,7 +149,7 @@ public sealed interface CheckRecord extends Announcement {
         try {
             return switch (in.getInt() == MAGIC ? in.get() : 0) {
                 case 1 -> new Prepare(trailingBit(in));
-                case 2 -> new Prepared(zxid(in), in.get() != 0);
+                case 2 -> new Prepared(zxid(in), in.get() != 0, trailingBit(in));
                 case 3 ->
                     new Compare(
                             zxid(in),

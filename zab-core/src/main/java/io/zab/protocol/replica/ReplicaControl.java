@@ -186,6 +186,9 @@ public final class ReplicaControl {
             effects.prepare(position, prepare.atStart());
         } else if (record instanceof Prepared reply) {
             prepared.put(from, reply);
+            if (!isReplaying() && (from.equals(self) || members.voters().contains(from))) {
+                start.onPrepared(from, reply);
+            }
         } else if (record instanceof Compare compare && !compare.prepare().isBefore(current.position)) {
             begin(compare, position, members, now);
         } else if (record instanceof Digest digest) {
@@ -240,6 +243,9 @@ public final class ReplicaControl {
 
     private void onReported(PeerId from, Reported report, PeerMembers members) {
         current.add(from, report);
+        if (from.equals(self) && report.digests() >= 0 && !isReplaying()) {
+            start.onHashed();
+        }
         boolean acts = phase == Phase.COMPARING && members.pendingVoters().isEmpty();
         Standing next = acts ? actOn(new Verdicts(current)) : mark.standing();
         setMark(
@@ -382,6 +388,9 @@ public final class ReplicaControl {
         if (next != standing) {
             if (joined == null || !joined.hasHashed(self)) {
                 planner.onDoubt();
+            }
+            if (next == Standing.SERVING && start.wasGivenUp()) {
+                effects.startCheckGivenUp();
             }
             endStartCheck(next);
         } else if (standing == Standing.UNCHECKED) {

@@ -26,6 +26,9 @@ public interface ReplicaEffects {
     /** Reports that a new process now serves or is disputed. Any thread. */
     void startCheckEnded();
 
+    /** Reports that a new process serves although no comparison has ended. Any thread. */
+    void startCheckGivenUp();
+
     /** Stores the mark for the next process, and applies {@link ReplicaControl#standing}. */
     void storeMark(StoredVerdict before, StoredVerdict mark, String evidence);
 

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * each other's records. Times are in nanoseconds on the clock {@link #waited}. Not thread-safe.
  */
 final class StartCheck {
-    static final long WAIT_MAX = Duration.ofSeconds(30).toNanos();
-
     /** How long to wait for the nodes that the decision does not need. */
     private static final long GRACE = Duration.ofMillis(150).toNanos();
 
@@ -33,6 +31,7 @@ final class StartCheck {
     private final PeerId self;
     private final Function<PeerId, @Nullable Standing> standings;
     private final Set<PeerId> replied = new TreeSet<>();
+    private final StartProgress progress;
 
     /** For how long this process has been up to date. Without a leader, it cannot compare. */
     private long waited;
@@ -40,6 +39,7 @@ final class StartCheck {
     private long tickedAt;
     private boolean wasUpToDate;
     private boolean contradicted;
+    private boolean givenUp;
 
     /** The first {@link CheckRecord.Prepare} since the last comparison, until this node has used it. */
     private @Nullable Zxid prepare;
@@ -54,6 +54,7 @@ final class StartCheck {
     StartCheck(PeerId self, Function<PeerId, @Nullable Standing> standings) {
         this.self = self;
         this.standings = standings;
+        this.progress = new StartProgress(self);
     }
 
     void tick(boolean upToDate, long now) {
@@ -74,6 +75,20 @@ final class StartCheck {
         onStep();
     }
 
+    /** Reports a reply of this node or of a voter. */
+    void onPrepared(PeerId from, CheckRecord.Prepared reply) {
+        progress.onPrepared(from, reply, waited);
+    }
+
+    void onHashed() {
+        progress.onHashed();
+    }
+
+    /** Returns whether {@link #decide} has stopped waiting for a result. */
+    boolean wasGivenUp() {
+        return givenUp;
+    }
+
     void onComparison() {
         prepare = null;
         onStep();
@@ -86,6 +101,7 @@ final class StartCheck {
 
     /** Returns the next standing. The comparison is null unless this process takes part in it. A marked database does not serve. */
     Standing decide(Standing standing, boolean marked, @Nullable Comparison current, PeerStatus status) {
+        givenUp = false;
         if (status.members().voters().stream().allMatch(self::equals)) {
             return Standing.SERVING;
         }
@@ -100,9 +116,12 @@ final class StartCheck {
                 return Standing.DISPUTED;
             }
         }
-        if (waited < WAIT_MAX) {
+        progress.update(
+                status, current != null && !current.hasReported(self), nodes -> canDecide(nodes, status), waited);
+        if (!progress.hasStalled(waited)) {
             return standing;
         }
+        givenUp = true;
         return contradicted || marked ? Standing.DISPUTED : Standing.SERVING;
     }
 
@@ -132,6 +151,7 @@ final class StartCheck {
             Set<PeerId> idle = new TreeSet<>(busy.keySet());
             idle.removeIf(node -> busy.getOrDefault(node, true));
             if (areEnough(idle, status)
+                    && !awaitsAHash(current, status)
                     && (waited >= gatheredAt || status.members().voters().contains(self))) {
                 CheckRecord compare = new CheckRecord.Compare(
                         prepare, contradicted ? ComparisonKind.START_FULL : ComparisonKind.START);
@@ -147,6 +167,15 @@ final class StartCheck {
         return waited - lastStepAt >= (proposing ? Control.REPEAT_NANOS : pause)
                 ? propose(new CheckRecord.Prepare(true))
                 : null;
+    }
+
+    /** A new comparison would discard the digest of a slow voter each time, although only that one can decide. */
+    private boolean awaitsAHash(@Nullable Comparison current, PeerStatus status) {
+        return current != null
+                && !contradicted
+                && current.hasHashed(self)
+                && awaited(status).stream()
+                        .anyMatch(node -> !current.hasReported(node) && progress.isAdvancing(node, waited));
     }
 
     private CheckRecord propose(CheckRecord step) {

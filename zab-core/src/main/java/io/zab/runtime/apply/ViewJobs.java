@@ -118,6 +118,12 @@ public final class ViewJobs {
                 .anyMatch(job -> job.kind != Kind.TRIAL || job.tried.stream().anyMatch(mounts));
     }
 
+    /** Returns a number that changes whenever a job writes. Any thread. */
+    public long progress() {
+        return steps.get()
+                + running.stream().mapToLong(job -> job.views.bytesWritten()).sum();
+    }
+
     /** Makes a scan give way. Apply thread. */
     public void cancelScan() {
         running.stream().filter(job -> job.isScan).forEach(job -> job.views.cancel());

@@ -115,6 +115,11 @@ public final class OpenViews {
             return view;
         }
 
+        /** Returns about how much the views that are being written have put into their streams, which buffer it. */
+        public synchronized long bytesWritten() {
+            return views.stream().mapToLong(View::bytesWritten).sum();
+        }
+
         public boolean isCancelled() {
             return cancelled;
         }
@@ -158,6 +163,8 @@ public final class OpenViews {
         /** Null once written, so that a group does not keep a copy of the state on the heap. */
         private @Nullable Snapshot state;
 
+        private volatile @Nullable DataOutputStream stream;
+
         View(Group group, Snapshot state) {
             this.group = group;
             this.state = state;
@@ -168,14 +175,21 @@ public final class OpenViews {
             if (!writer.compareAndSet(null, Thread.currentThread())) {
                 throw new IOException("the view has been written or released");
             }
+            stream = out;
             try {
                 Objects.requireNonNull(state).writeTo(out);
             } finally {
+                stream = null;
                 state = null;
                 open.remove(this);
                 ended.countDown();
                 runIfLast();
             }
+        }
+
+        int bytesWritten() {
+            DataOutputStream out = stream;
+            return out == null ? 0 : out.size();
         }
 
         void release() {

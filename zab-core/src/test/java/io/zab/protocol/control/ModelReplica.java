@@ -27,6 +27,19 @@ final class ModelReplica implements ReplicaEffects {
     /** Whether the node is writing a snapshot. */
     boolean busy;
 
+    /** Whether the view that keeps the node busy grows. */
+    boolean advancing;
+
+    /** For how long the node is busy with each hash. */
+    long hashNanos;
+
+    /** Stands for a release that has raised the digest's version. */
+    int digestVersion = 1;
+
+    boolean warnedUnchecked;
+    private @Nullable Runnable afterHash;
+    private long hashedAt;
+
     Executor scans = Runnable::run;
     int hashes;
     private boolean preparing;
@@ -68,6 +81,11 @@ final class ModelReplica implements ReplicaEffects {
     }
 
     void afterRound(PeerStatus status) {
+        if (afterHash != null && cluster.now >= hashedAt) {
+            busy = false;
+            afterHash.run();
+            afterHash = null;
+        }
         ComparisonKind due = control.advance(status, cluster.now);
         if (due != null) {
             compare(due.hashesContents());
@@ -77,7 +95,7 @@ final class ModelReplica implements ReplicaEffects {
 
     @Override
     public void prepare(Zxid position, boolean atStart) {
-        node.announce(new CheckRecord.Prepared(position, busy));
+        node.announce(new CheckRecord.Prepared(position, busy, busy && advancing));
     }
 
     @Override
@@ -86,6 +104,16 @@ final class ModelReplica implements ReplicaEffects {
             node.announce(new CheckRecord.Reported(position, -1, standing));
             return;
         }
+        if (hashNanos == 0) {
+            sendDigest(position, kind, standing);
+        } else {
+            busy = true;
+            hashedAt = cluster.now + hashNanos;
+            afterHash = () -> sendDigest(position, kind, standing);
+        }
+    }
+
+    private void sendDigest(Zxid position, ComparisonKind kind, Standing standing) {
         hashes++;
         fullScans += kind.hashesContents() ? 1 : 0;
         long state = directory.corrupt ? -position.value() : position.value();
@@ -93,7 +121,7 @@ final class ModelReplica implements ReplicaEffects {
                 position,
                 0,
                 "",
-                1,
+                digestVersion,
                 0,
                 state + digestOffset + directory.otherChecksum,
                 kind.hashesContents() ? state + directory.otherRows : 0,
@@ -110,6 +138,11 @@ final class ModelReplica implements ReplicaEffects {
     @Override
     public void startCheckEnded() {
         cluster.trace(node.id + " is " + control.standing());
+    }
+
+    @Override
+    public void startCheckGivenUp() {
+        warnedUnchecked = true;
     }
 
     @Override

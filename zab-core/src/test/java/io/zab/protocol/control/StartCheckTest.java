@@ -3,9 +3,13 @@ package io.zab.protocol.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule C6. In the model, each record takes 200 ms. */
 class StartCheckTest {
@@ -99,9 +103,93 @@ class StartCheckTest {
         restartWrong(3);
         assertAfter(29, 3, Standing.UNCHECKED);
         assertAfter(2, 3, Standing.SERVING);
+        assertThat(replica(3).warnedUnchecked).isTrue();
         replica(1).busy = false;
         replica(2).busy = false;
         assertAfter(10, 3, Standing.SUSPENDED);
+    }
+
+    private void hashFor(int seconds, int... ids) {
+        for (int id : ids) {
+            replica(id).hashNanos = Duration.ofSeconds(seconds).toNanos();
+            replica(id).advancing = true;
+        }
+    }
+
+    private void assertNeverServes(int seconds, int id) {
+        for (int second = 0; second < seconds; second++) {
+            run(1);
+            assertThat(replica(id).control.standing()).as("after %d s", second).isNotEqualTo(Standing.SERVING);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 100, 0", "3, 0, 100", "3, 100, 50", "4, 100, 0", "4, 0, 100"})
+    void wrongNodeNeverServesWhileTheHashingGoesOn(int id, int ownSeconds, int votersSeconds) {
+        hashFor(votersSeconds, 1, 2, 3);
+        restartWrong(id);
+        hashFor(ownSeconds, id);
+        assertNeverServes(240, id);
+        assertAfter(0, id, Standing.SUSPENDED);
+    }
+
+    @Test
+    void correctNodeServesAfterOneLongHash() {
+        restart(3);
+        hashFor(100, 1, 2, 3);
+        assertNeverServes(99, 3);
+        assertAfter(5, 3, Standing.SERVING);
+        assertThat(replica(3).warnedUnchecked).isFalse();
+        assertThat(replica(3).hashes).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void wrongNodeWaitsForALongSnapshot(int writer) {
+        cluster.stop(PeerId.of(2));
+        restartWrong(3);
+        replica(writer).busy = true;
+        replica(writer).advancing = true;
+        assertNeverServes(100, 3);
+        replica(writer).busy = false;
+        assertAfter(10, 3, Standing.DISPUTED);
+    }
+
+    @Test
+    void wrongNodeWaitsForTheSlowVoterThatCanDecide() {
+        restart(2);
+        restartWrong(3);
+        hashFor(100, 1);
+        assertNeverServes(240, 3);
+        assertAfter(0, 2, Standing.SERVING);
+    }
+
+    @Test
+    void hashThatStallsEndsTheWaitThirtySecondsLater() {
+        restart(3);
+        hashFor(1000, 3);
+        run(50);
+        replica(3).advancing = false;
+        assertAfter(28, 3, Standing.UNCHECKED);
+        assertAfter(4, 3, Standing.SERVING);
+        assertThat(replica(3).warnedUnchecked).isTrue();
+    }
+
+    @Test
+    void votersViewsDoNotProlongTheWaitForAHungDigest() {
+        restart(3);
+        hashFor(1000, 1, 2, 3);
+        replica(3).advancing = false;
+        assertAfter(35, 3, Standing.SERVING);
+    }
+
+    @Test
+    void comparisonsThatDecideNothingDoNotProlongTheWaitForEver() {
+        replica(1).busy = true;
+        restart(3);
+        replica(3).digestVersion = 2;
+        hashFor(10, 2, 3);
+        assertAfter(120, 3, Standing.SERVING);
     }
 
     @Test

@@ -28,6 +28,7 @@ class CheckRecordTest {
         assertBytes(new CheckRecord.Prepare(false), "01");
         assertBytes(new CheckRecord.Prepare(true), "01 01");
         assertBytes(new CheckRecord.Prepared(at, true), "02 0000000400000002 01");
+        assertBytes(new CheckRecord.Prepared(at, true, true), "02 0000000400000002 01 01");
         assertBytes(new CheckRecord.Compare(at, ComparisonKind.FULL), "03 0000000400000002 01 00");
         assertBytes(new CheckRecord.Compare(at, ComparisonKind.START_FULL), "03 0000000400000002 01 00 01");
         assertBytes(new CheckRecord.Compare(at, ComparisonKind.SCAN), "03 0000000400000002 01 00 00 01");
