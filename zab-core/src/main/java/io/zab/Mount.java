@@ -108,6 +108,13 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return new Mount<>(id, name, version, codec, machine, listener);
     }
 
+    /** Creates the mount of a {@link Replicated}, whose ids are those of an application. */
+    static <C, R, S extends TypedStateMachine<C, R>> Mount<C, R, S> ofRecord(
+            int id, String name, int version, Codec<C> codec, S machine, MountListener listener) {
+        requireId(id, 1, APPLICATION_ID_MAX);
+        return new Mount<>(id, name, version, codec, machine, listener);
+    }
+
     private static void requireId(int id, int min, int max) {
         if (id < min || id > max) {
             throw new IllegalArgumentException("Mount id " + id + " is invalid. Use " + min + " to " + max);
@@ -314,6 +321,10 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     /** Whether a node or a salvage has used the state machine, so that it may no longer be empty. */
     boolean isAttached() {
         return host != null || salvaged != null;
+    }
+
+    boolean isSalvaged() {
+        return salvaged != null;
     }
 
     void markSalvaged(IntUnaryOperator versions) {

@@ -49,6 +49,7 @@ class ArchitectureTest {
     private static final String CONTROL = "io.zab.protocol.control";
     private static final String REPLICA = "io.zab.protocol.replica";
     private static final String ON_DISK = "io.zab.protocol.ondisk";
+    private static final String RECORD = "io.zab.record";
     private static final String STORAGE = "io.zab.storage";
     private static final String DISK = "io.zab.storage.disk";
     private static final String RUNTIME = "io.zab.runtime";
@@ -63,9 +64,13 @@ class ArchitectureTest {
             List.of(PROTOCOL + ".history"),
             List.of(PROTOCOL));
 
+    /** The pure parts of a replicated record. Each may use only those after it. */
+    private static final List<String> RECORD_LAYERS = List.of(RECORD + ".update", RECORD + ".view", RECORD + ".state");
+
     /** The runtime and its sub-packages. Each may use only those after it. */
     private static final List<String> RUNTIME_LAYERS = List.of(
             RUNTIME,
+            RUNTIME + ".record",
             RUNTIME + ".backup",
             RUNTIME + ".compare",
             RUNTIME + ".query",
@@ -202,6 +207,31 @@ class ArchitectureTest {
         check(MESSAGE, makeNoCallThat("reads a clock", ArchitectureRules::readsClock));
     }
 
+    @Test
+    void recordLayersArePureAndUseOnlyThoseBelowThem() {
+        for (int layer = 0; layer < RECORD_LAYERS.size(); layer++) {
+            List<String> allowed = RECORD_LAYERS.subList(layer, RECORD_LAYERS.size());
+            String own = allowed.getFirst();
+            check(
+                    own,
+                    dependOnlyOn(
+                            allowed + ", the codecs, the collections, io.zab and pure JDK types",
+                            type -> allowed.contains(packageOf(type))
+                                    || isIn(type, CODEC, COLLECT, API)
+                                    || isPureJdkType(type)));
+            check(own, makeNoCallThat("reads a clock", ArchitectureRules::readsClock));
+            check(own, makeNoCallThat("uses its own random source", ArchitectureRules::usesOwnRandomSource));
+        }
+    }
+
+    /** So all releases of an application apply a command alike, and none of its code can stop a replica. */
+    @Test
+    void recordStateDecodesNoKeyOrValue() {
+        check(
+                RECORD + ".state",
+                haveNoDependency("on the codecs", dependency -> isIn(dependency.getTargetClass(), CODEC)));
+    }
+
     // The packages below the runtime depend neither on each other nor on the runtime.
 
     @Test
@@ -277,15 +307,18 @@ class ArchitectureTest {
     // The API's dependencies on internal packages (decision 13).
 
     @Test
-    void onlyBuilderStartBackupsAndDatabaseFilesDependOnRuntime() {
+    void onlyTheEntryPointsOfTheApiDependOnRuntime() {
         for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
                     packageName,
                     haveNoDependency(
-                            "on the runtime except from ZabNodeBuilder.start(), Backups and DatabaseFiles",
+                            "on the runtime except from ZabNodeBuilder.start(), Backups, Replicated and DatabaseFiles",
                             dependency -> isIn(dependency.getTargetClass(), RUNTIME)
                                     && !isFromBuilderStart(dependency)
                                     && !isFromBackups(dependency)
+                                    && !(dependency.getOriginClass().isEquivalentTo(Replicated.class)
+                                            && packageOf(dependency.getTargetClass())
+                                                    .equals(RUNTIME + ".record"))
                                     && !(dependency.getOriginClass().isEquivalentTo(DatabaseFiles.class)
                                             && packageOf(dependency.getTargetClass())
                                                     .equals(RUNTIME + ".ondisk"))));
@@ -408,6 +441,7 @@ class ArchitectureTest {
         List<String> covered = new ArrayList<>(
                 List.of(API, CODEC, COLLECT, CONCURRENT, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
         PEER_LAYERS.forEach(covered::addAll);
+        covered.addAll(RECORD_LAYERS);
         covered.addAll(RUNTIME_LAYERS);
 
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))

@@ -5,6 +5,7 @@ import io.zab.Since;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -33,6 +34,14 @@ final class Additions {
 
     static boolean hasHeader(byte[] bytes) {
         return bytes.length >= MARKER.length && resemblesMarker(bytes, bytes.length);
+    }
+
+    /** Drops a header without entries, which only a release with additions writes. {@link EvolvingCodec} reads both forms. */
+    static byte[] withoutEmptyHeader(byte[] bytes) {
+        boolean empty = hasHeader(bytes)
+                && bytes.length >= HEADER_START_BYTES
+                && ByteBuffer.wrap(bytes).getInt(MARKER.length) == 0;
+        return empty ? Arrays.copyOfRange(bytes, HEADER_START_BYTES, bytes.length) : bytes;
     }
 
     /** Whether the first {@code size} bytes agree with the marker, as far as both reach. */

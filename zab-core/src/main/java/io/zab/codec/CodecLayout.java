@@ -15,7 +15,12 @@ public final class CodecLayout {
     private final LayoutNode root;
     private final Codec<Object> reader;
 
-    private CodecLayout(LayoutNode root) {
+    /** A codec of commands whose meaning depends on a layout, although they do not follow it. */
+    public interface Carrier {
+        CodecLayout layout();
+    }
+
+    CodecLayout(LayoutNode root) {
         this.root = root;
         this.reader = LayoutReader.of(root);
     }
@@ -24,6 +29,8 @@ public final class CodecLayout {
     public static Optional<CodecLayout> of(Codec<?> codec) {
         if (codec instanceof CheckedCodec<?> checked) {
             return of(checked.inner());
+        } else if (codec instanceof Carrier carrier) {
+            return Optional.of(carrier.layout());
         }
         return codec instanceof EvolvingCodec<?> derived
                 ? Optional.of(new CodecLayout(LayoutNode.describe(derived.type())))
@@ -71,6 +78,9 @@ public final class CodecLayout {
      * record's constructor may still reject them.
      */
     public Optional<String> whyUnreadable(byte[] command) {
+        if (root.label().equals(LayoutNode.MAPS)) {
+            return Optional.empty(); // A replicated record applies keys and values without decoding them.
+        }
         try {
             reader.decode(command);
             return Optional.empty();

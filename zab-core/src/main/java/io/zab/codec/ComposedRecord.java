@@ -111,7 +111,10 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
             Object stored = in instanceof ByteInput bytes && bytes.additions != null
                     ? bytes.additions.take(position, codec)
                     : null;
-            return stored == null ? empty : stored;
+            if (stored != null) {
+                return stored;
+            }
+            return codec instanceof ModifiableCodec ? ModifiableCodec.copyOf(empty) : empty;
         }
 
         @Override

@@ -35,14 +35,22 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
     static final String CONSTANT = "constant";
     static final String TAG = "tag ";
 
+    /** The label of a replicated record. Any other root has the label {@code value}. */
+    static final String MAPS = "maps";
+
     private static final String INDENT = "  ";
     private static final String VERSION = "(?: since ([0-9]{1,10}))?";
     private static final Pattern LINE =
             Pattern.compile("(tag [0-9]{1,5}|[^ :]+)" + VERSION + ": ([^ ]+)(?: ([^ ]+))??" + VERSION);
 
     /** Describes a type that {@link RecordCodec} has accepted. */
-    static LayoutNode describe(Class<?> type) {
+    static LayoutNode describe(Type type) {
         return describe("value", 0, type);
+    }
+
+    /** Describes a type that {@link RecordSchema} has accepted. */
+    static LayoutNode describeMaps(Class<?> type) {
+        return describe(MAPS, 0, type);
     }
 
     private static LayoutNode describe(String label, int added, Type type) {
@@ -53,7 +61,9 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
             if (arguments.length == 2) {
                 children.add(describe("value", 0, arguments[1]));
             }
-            return new LayoutNode(label, added, ((Class<?>) generic.getRawType()).getSimpleName(), "", 1, children);
+            // A sorted map or set has the bytes of a plain one.
+            String kind = ((Class<?>) generic.getRawType()).getSimpleName().replaceFirst("^(Sorted|Navigable)", "");
+            return new LayoutNode(label, added, kind, "", 1, children);
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {

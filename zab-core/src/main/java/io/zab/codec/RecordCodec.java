@@ -27,13 +27,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives codecs for records and sealed interfaces by reflection. See {@link Codec#records}. */
 final class RecordCodec {
-    private static final String KOTLIN = " In Kotlin, a data class is a record if it has @JvmRecord";
+    static final String KOTLIN = " In Kotlin, a data class is a record if it has @JvmRecord";
+
+    /** The variants of a derived codec. */
+    enum Dialect {
+        /** The bytes and values of {@link Codec#records}. */
+        PLAIN,
+        /** The same bytes, but decoded collections can be changed. */
+        MODIFIABLE,
+        /** The bytes of {@link KeyCodecs}, which sort as the values do. */
+        KEY
+    }
 
     /** New method handles are slow until the JIT has compiled them, so each type is derived once. */
     private static final ClassValue<Codec<?>> CODECS = new ClassValue<>() {
         @Override
         protected Codec<?> computeValue(Class<?> type) {
-            RecordCodec derivation = new RecordCodec();
+            RecordCodec derivation = new RecordCodec(Dialect.PLAIN);
             Codec<Object> layout = derivation.deriveStructure(type);
             return new EvolvingCodec<>(type, layout, derivation.hasAdditions, false);
         }
@@ -47,7 +57,18 @@ final class RecordCodec {
     /** Counts the annotations with a version above 1, so that {@link Codec#since} can skip components without any. */
     private int versionMarks;
 
-    private RecordCodec() {}
+    private final Dialect dialect;
+
+    private RecordCodec(Dialect dialect) {
+        this.dialect = dialect;
+    }
+
+    /** Derives a strict codec for any type that a record's component may have. */
+    static Codec<Object> ofComponent(Type type, String where, Dialect dialect) {
+        RecordCodec derivation = new RecordCodec(dialect);
+        Codec<Object> layout = derivation.derive(type, where);
+        return new EvolvingCodec<>(Object.class, layout, derivation.hasAdditions, true);
+    }
 
     @SuppressWarnings("unchecked")
     static <T> Codec<T> of(Class<T> type) {
@@ -64,9 +85,14 @@ final class RecordCodec {
         Codec<?> codec = null;
         if (type instanceof ParameterizedType generic) {
             codec = deriveCollection(generic.getRawType(), generic.getActualTypeArguments(), where);
+            if (codec != null && dialect == Dialect.MODIFIABLE) {
+                codec = new ModifiableCodec((Codec<Object>) codec);
+            }
         } else if (type instanceof Class<?> plain) {
             boolean structured = plain.isRecord() || (plain.isInterface() && plain.isSealed());
-            codec = structured ? deriveStructure(plain) : ValueCodecs.forType(plain);
+            codec = structured
+                    ? deriveStructure(plain)
+                    : dialect == Dialect.KEY ? KeyCodecs.forType(plain) : ValueCodecs.forType(plain);
         }
         if (codec == null) {
             throw new IllegalArgumentException(where + " has the unsupported type " + type.getTypeName()
@@ -126,7 +152,7 @@ final class RecordCodec {
         }
     }
 
-    private static Constructor<?> canonicalConstructor(Class<?> type) {
+    static Constructor<?> canonicalConstructor(Class<?> type) {
         try {
             return type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
                     .map(RecordComponent::getType)
@@ -191,7 +217,7 @@ final class RecordCodec {
                         + " empty value for older data. Use Optional<" + type.getSimpleName() + ">"));
     }
 
-    private static <A extends AccessibleObject> A accessible(A member, Class<?> type) {
+    static <A extends AccessibleObject> A accessible(A member, Class<?> type) {
         if (!member.trySetAccessible()) {
             throw new IllegalArgumentException(type.getName() + " is not accessible. Add \"opens "
                     + type.getPackageName() + " to io.zab;\" to its module-info.java");

@@ -14,9 +14,9 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
     public static final class Node<K, V> {
         private final K key;
         private final V value;
-        private final @Nullable Node<K, V> left;
-        private final @Nullable Node<K, V> right;
-        private final int height;
+        final @Nullable Node<K, V> left;
+        final @Nullable Node<K, V> right;
+        final int height;
         private final int size;
 
         private Node(K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
@@ -25,7 +25,7 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
             this.left = left;
             this.right = right;
             this.height = 1 + Math.max(height(left), height(right));
-            this.size = 1 + (left == null ? 0 : left.size) + (right == null ? 0 : right.size);
+            this.size = 1 + size(left) + size(right);
         }
 
         public K key() {
@@ -117,6 +117,52 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
             }
         }
         return found;
+    }
+
+    /** Returns the number of keys below {@code key}, and counts that key too if it is present and {@code inclusive}. */
+    public int countBelow(K key, boolean inclusive) {
+        int count = 0;
+        Node<K, V> node = root;
+        while (node != null) {
+            int order = node.key.compareTo(key);
+            if (order < 0 || (order == 0 && inclusive)) {
+                count += size(node.left) + 1;
+                node = node.right;
+            } else {
+                node = node.left;
+            }
+        }
+        return count;
+    }
+
+    /** Returns the entry that has this many lower keys. */
+    public Node<K, V> at(int index) {
+        int below = index;
+        Node<K, V> node = root;
+        while (node != null) {
+            int left = size(node.left);
+            if (below == left) {
+                return node;
+            } else if (below < left) {
+                node = node.left;
+            } else {
+                below -= left + 1;
+                node = node.right;
+            }
+        }
+        throw new IndexOutOfBoundsException(index);
+    }
+
+    private static int size(@Nullable Node<?, ?> node) {
+        return node == null ? 0 : node.size;
+    }
+
+    /**
+     * Returns the keys, in order, that only one of the two maps has, or whose values differ. It skips the subtrees that the
+     * maps share, so it is quick for two close versions.
+     */
+    public Iterable<K> differences(PersistentMap<K, V> other) {
+        return () -> new Differences<>(root, other.root);
     }
 
     public PersistentMap<K, V> put(K key, V value) {

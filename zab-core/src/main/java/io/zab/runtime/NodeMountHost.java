@@ -1,7 +1,6 @@
 package io.zab.runtime;
 
 import io.zab.AppliedCommand;
-import io.zab.MountHost;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.QueryView;
@@ -11,7 +10,10 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.runtime.mount.MountSpec;
+import io.zab.runtime.record.RecordHost;
+import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.NodeScope;
 import java.time.Duration;
 import java.util.Objects;
@@ -23,7 +25,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Submits one mount's proposals and reads to its node. Any thread. */
-final class NodeMountHost implements MountHost {
+final class NodeMountHost implements RecordHost {
     private final int id;
     private final Node node;
     private final NodeConfig config;
@@ -43,6 +45,31 @@ final class NodeMountHost implements MountHost {
     @Override
     public ZabNode node() {
         return node;
+    }
+
+    @Override
+    public NodeScope scope() {
+        return scope;
+    }
+
+    @Override
+    public Callbacks callbacks() {
+        return node.requests().callbacks();
+    }
+
+    @Override
+    public RequestExceptions exceptions() {
+        return node.requests().exceptions();
+    }
+
+    @Override
+    public int requestsMax() {
+        return config.admission().requestsMax();
+    }
+
+    @Override
+    public boolean isApplicationThread() {
+        return node.isApplicationThread();
     }
 
     @Override

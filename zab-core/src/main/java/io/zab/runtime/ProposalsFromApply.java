@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.NotAppliedException;
+import io.zab.runtime.record.Worker;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.support.NodeLog;
 import java.util.Set;
@@ -8,18 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the proposals that an application's {@code apply} makes to its own node. Any thread. */
+/** Refuses the proposals that an application's {@code apply} makes to its own node, and those of a record's update. Any thread. */
 final class ProposalsFromApply {
     private static final String REASON = "a state machine proposed from apply, which runs on every node and again in"
             + " each replay. Make the change in apply itself, or record it in the state and propose it from a task"
             + " on the leader";
+    private static final String UPDATE_REASON = "the function of a record's update made another write, but it can run"
+            + " several times. Make the change in that function, or make the write after its future has completed";
     private static final Set<String> COMPLETIONS = Set.of("complete", "completeExceptionally", "cancel");
 
     private final BooleanSupplier inApply;
     private final NodeLog log;
 
-    /** Confined to the apply thread. */
-    private boolean logged;
+    private volatile boolean logged;
 
     ProposalsFromApply(BooleanSupplier inApply, NodeLog log) {
         this.inApply = inApply;
@@ -29,13 +31,15 @@ final class ProposalsFromApply {
     /** Returns the failure for the calling thread's proposal, or null if it may propose. */
     @Nullable
     NotAppliedException refusal() {
-        if (!inApply.getAsBoolean() || runsStageOfCompletedFuture()) {
+        boolean inUpdate = Worker.isInUpdate();
+        if (!inUpdate && (!inApply.getAsBoolean() || runsStageOfCompletedFuture())) {
             return null;
         }
-        NotAppliedException refusal = new NotAppliedException(RequestExceptions.NOT_APPLIED + REASON);
+        String reason = inUpdate ? UPDATE_REASON : REASON;
+        NotAppliedException refusal = new NotAppliedException(RequestExceptions.NOT_APPLIED + reason);
         if (!logged) {
             logged = true;
-            log.error(REASON + ". This node refuses all such proposals, and logs only the first", refusal);
+            log.error(reason + ". This node refuses all such proposals, and logs only the first", refusal);
         }
         return refusal;
     }

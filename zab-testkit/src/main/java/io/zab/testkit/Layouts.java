@@ -1,7 +1,9 @@
 package io.zab.testkit;
 
 import io.zab.Codec;
+import io.zab.Replicated;
 import io.zab.codec.CodecLayout;
+import io.zab.codec.RecordSchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,15 @@ public final class Layouts {
         CodecLayout layout = CodecLayout.of(codec)
                 .orElseThrow(() -> new IllegalArgumentException("The codec "
                         + codec.getClass().getName() + " has no known layout. Pass a codec from Codec.records"));
+        assertCompatible(layout, file);
+    }
+
+    /** Like {@link #assertCompatible(Codec, Path)}, for the maps, keys and values of a replicated record. */
+    public static void assertCompatible(Replicated<?> record, Path file) {
+        assertCompatible(RecordSchema.of(record.type()).layout(), file);
+    }
+
+    private static void assertCompatible(CodecLayout layout, Path file) {
         Path absolute = file.toAbsolutePath();
         try {
             if (Files.notExists(absolute)) {

@@ -1,0 +1,13 @@
+package io.zab.record.state;
+
+import java.util.List;
+
+/**
+ * The command of a replicated record: what some functions have read and written.
+ *
+ * @param id counts up from a random start in each process
+ * @param chained whether the functions also saw the writes of the command {@code id - 1}, and of those that it saw
+ * @param base the revision of the applied state that the functions began with
+ * @param turnMillis how long the proposer needs for another attempt, if this one loses
+ */
+public record Patch(long id, boolean chained, long base, int turnMillis, List<Part> parts) {}

@@ -1,0 +1,85 @@
+package io.zab.record.state;
+
+import io.zab.collect.PersistentMap;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One version of a replicated record. Immutable.
+ *
+ * <p><b>Invariant:</b> a command wins only if each of its reads would give the same at its position in the log. The log's order
+ * is therefore a serial order of the winning commands' functions, and each takes effect between its call and its answer.
+ *
+ * @param revision the number of commands that have won
+ * @param tables by the position of their component. It ends with the last that was written, and is never modified
+ * @param chains by node
+ */
+public record RecordState(long revision, List<Table> tables, PersistentMap<Integer, Chain> chains, Turns turns) {
+    public static final RecordState EMPTY = new RecordState(0, List.of(), PersistentMap.empty(), Turns.NONE);
+
+    /** A command's result and the state after it. */
+    public record Applied(Verdict verdict, RecordState state) {}
+
+    /** A map that this release does not know is empty too, so all releases give a command the same verdict. */
+    public Table table(int map) {
+        return map < tables.size() ? tables.get(map) : Table.EMPTY;
+    }
+
+    public long heapBytes() {
+        long bytes = 0;
+        for (Table table : tables) {
+            bytes += table.heapBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns whether the reads of these parts would give the same now as at the revision {@code base}. */
+    public boolean isCurrent(List<Part> parts, long base) {
+        return isCurrent(parts, base, Chain.NONE);
+    }
+
+    private boolean isCurrent(List<Part> parts, long base, Chain own) {
+        for (Part part : parts) {
+            if (!table(part.map()).isCurrent(part, base, own)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @param nowMillis the leader's time of the command */
+    public Applied apply(Patch patch, int proposer, long nowMillis) {
+        Chain own = patch.chained() ? chains.get(proposer) : Chain.NONE;
+        if (own == null || (patch.chained() && own.lastId() != patch.id() - 1)) {
+            return new Applied(Verdict.ORPHANED, this);
+        }
+        Turns queue = turns.expire(proposer, nowMillis);
+        boolean blocked = queue.blocks(proposer, patch);
+        if (blocked || !isCurrent(patch.parts(), patch.base(), own)) {
+            return new Applied(
+                    blocked ? Verdict.BLOCKED : Verdict.STALE,
+                    new RecordState(revision, tables, chains, queue.withLoser(proposer, patch, !blocked, nowMillis)));
+        }
+        long next = revision + 1;
+        return new Applied(
+                Verdict.WON,
+                new RecordState(
+                        next,
+                        write(patch, next, own),
+                        chains.put(proposer, own.extend(patch.id(), next)),
+                        queue.without(proposer, nowMillis)));
+    }
+
+    private List<Table> write(Patch patch, long next, Chain own) {
+        List<Table> written = new ArrayList<>(tables);
+        for (Part part : patch.parts()) {
+            if (part.writes()) {
+                while (written.size() <= part.map()) {
+                    written.add(Table.EMPTY);
+                }
+                written.set(part.map(), written.get(part.map()).write(part, next, own));
+            }
+        }
+        return written;
+    }
+}

@@ -1,0 +1,61 @@
+package io.zab.record.state;
+
+import io.zab.collect.PersistentMap;
+
+/**
+ * One version of a map.
+ *
+ * @param revision that of the latest command that wrote it; 0 if none has
+ * @param foreignRevision that of the latest write outside the chain of that command
+ * @param heapBytes an estimate of the heap that the entries take
+ */
+public record Table(PersistentMap<Key, Cell> entries, long revision, long foreignRevision, long heapBytes) {
+    static final Table EMPTY = new Table(PersistentMap.empty(), 0, 0, 0);
+
+    /** A tree node, a key, a cell and the headers of two arrays. */
+    private static final int ENTRY_BYTES = 120;
+
+    static long heapBytes(Key key, byte[] value) {
+        return (long) ENTRY_BYTES + key.bytes().length + value.length;
+    }
+
+    /** Returns whether a part's reads would give the same now, if they saw the revision {@code base} and this chain's writes. */
+    boolean isCurrent(Part part, long base, Chain own) {
+        if (revision <= base || (own.includes(revision) && foreignRevision <= base)) {
+            return true;
+        } else if (part.scanned()) {
+            return false;
+        }
+        for (Step step : part.steps()) {
+            if (!isCurrent(step, base, own)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isCurrent(Step step, long base, Chain own) {
+        Cell cell = entries.get(step.key());
+        return switch (step.seen()) {
+            case NOTHING -> true;
+            case ABSENT -> cell == null;
+            case PRESENT -> cell != null && (cell.revision() <= base || own.includes(cell.revision()));
+        };
+    }
+
+    /** @param own the chain that the command continues */
+    Table write(Part part, long next, Chain own) {
+        PersistentMap<Key, Cell> written = part.cleared() ? PersistentMap.empty() : entries;
+        long bytes = part.cleared() ? 0 : heapBytes;
+        for (Step step : part.steps()) {
+            if (step.writes()) {
+                Key key = step.key();
+                byte[] value = step.value();
+                Cell old = written.get(key);
+                bytes += (value == null ? 0 : heapBytes(key, value)) - (old == null ? 0 : heapBytes(key, old.value()));
+                written = value == null ? written.remove(key) : written.put(key, new Cell(next, value));
+            }
+        }
+        return new Table(written, next, own.includes(revision) ? foreignRevision : revision, bytes);
+    }
+}

@@ -1,0 +1,333 @@
+package io.zab.record.update;
+
+import io.zab.codec.RecordSchema;
+import io.zab.record.state.Chain;
+import io.zab.record.state.Patch;
+import io.zab.record.state.PatchFormat;
+import io.zab.record.state.RecordState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one node's updates in their order, proposes their effects, and runs them again if they lose. One thread uses it.
+ *
+ * <p>A batch does not wait for the commands in flight. It runs on their writes, and then wins only if they all do. A batch
+ * without writes needs no command: a read barrier confirms it.
+ *
+ * <p><b>Invariants:</b> a caller learns an outcome only once the log or a barrier has confirmed what its run read. A function
+ * runs again only if the writes of its last run can never be applied.
+ */
+public final class Proposer<S> {
+    /** The result of {@link #advance} if only an update, an outcome or a new state can give it work. */
+    public static final long IDLE = Long.MAX_VALUE;
+
+    private static final long MILLISECOND = 1_000_000;
+    private static final long TURN_NANOS_MIN = 250 * MILLISECOND;
+
+    /** A command that has waited for an election says nothing about the next one. */
+    private static final long ROUND_TRIP_NANOS_MAX = 5_000 * MILLISECOND;
+
+    /** A batch takes no further function after this time, so that slow ones do not hold back the answers before them. */
+    private static final long BATCH_NANOS = 20 * MILLISECOND;
+
+    private final RecordSchema<S> schema;
+    private final Driver<S> driver;
+    private final int self;
+    private final TurnWait turnWait;
+
+    /** The updates to run before any new one. */
+    private final Deque<Update<S>> returned = new ArrayDeque<>();
+
+    /** Those of them whose barrier has completed, so that the applied state may answer them. */
+    private final Set<Update<S>> confirmed = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final List<Run<S>> parked = new ArrayList<>();
+    private final List<Attempt<S>> inFlight = new ArrayList<>();
+
+    /** A batch without writes that waits for its barrier. Later updates join it, which keeps their order. */
+    private @Nullable Batch<S> reading;
+
+    /** How many of its runs preceded that barrier. */
+    private int covered;
+
+    private long nextId;
+    private long roundTripNanos;
+
+    /** Set while no new command can build on those in flight. */
+    private boolean draining;
+
+    /** Set from a loss to the next win. The node then has one command in flight at a time. */
+    private boolean lost;
+
+    /** @param firstId a random number, so that no command builds on one of an earlier process */
+    public Proposer(RecordSchema<S> schema, Driver<S> driver, int self, long firstId) {
+        this.schema = schema;
+        this.driver = driver;
+        this.self = self;
+        this.turnWait = new TurnWait(self);
+        this.nextId = firstId;
+    }
+
+    /**
+     * Runs and sends at most one batch.
+     *
+     * @param head this node's applied state, read after the last outcome was reported
+     * @return the nanoseconds after which to call it again, or {@link #IDLE}
+     */
+    public long advance(RecordState head) {
+        unpark();
+        draining &= !inFlight.isEmpty();
+        if (!hasCapacity()) {
+            return IDLE;
+        }
+        long wait = lost ? turnWait.remainingNanos(head.turns(), driver.nanoTime()) : 0;
+        if (wait > 0) {
+            return wait;
+        }
+        // A node in the queue always sends a command, because its reservation would otherwise last a whole turn.
+        lost &= head.turns().contains(self);
+        Batch<S> batch = reading != null ? reading : new Batch<>(head, unapplied(head));
+        boolean ran = fill(batch);
+        if (lost || batch.writes() || (!inFlight.isEmpty() && !batch.runs.isEmpty())) {
+            reading = null;
+            send(batch);
+            return 0;
+        } else if (reading == null && !batch.runs.isEmpty()) {
+            reading = batch;
+            covered = batch.runs.size();
+            driver.readBarrier(batch, latestDeadline(batch.runs));
+        }
+        return ran ? 0 : IDLE;
+    }
+
+    /** Returns whether a new state can give it work. */
+    public boolean awaitsTurn() {
+        return lost;
+    }
+
+    /** Returns whether it holds updates that are to run again. */
+    public boolean hasReturned() {
+        return !returned.isEmpty();
+    }
+
+    public boolean hasParked() {
+        return !parked.isEmpty();
+    }
+
+    /** Fails the updates that wait for a version. */
+    public void failParked(Throwable failure) {
+        driver.fail(updatesOf(parked), failure);
+        parked.clear();
+    }
+
+    private boolean hasCapacity() {
+        long bytes = 0;
+        for (Attempt<S> attempt : inFlight) {
+            bytes += attempt.command().length;
+        }
+        return inFlight.isEmpty()
+                || (!draining && !lost && inFlight.size() < Chain.LENGTH_MAX && bytes < driver.payloadBytesMax());
+    }
+
+    /** A command that the state includes must not hide what other nodes have written since. */
+    private List<Layer> unapplied(RecordState head) {
+        Chain won = head.chains().get(self);
+        List<Layer> layers = new ArrayList<>();
+        for (Attempt<S> attempt : inFlight) {
+            if (won == null || won.lastId() - attempt.id < 0 || won.lastId() - nextId >= 0) {
+                layers.add(attempt.layer);
+            }
+        }
+        return layers;
+    }
+
+    /** Returns whether it has run a function. */
+    private boolean fill(Batch<S> batch) {
+        int bytesMax = driver.payloadBytesMax() - PatchFormat.HEADER_BYTES;
+        int version = driver.activeVersion();
+        long start = driver.nanoTime();
+        long elapsed = 0;
+        boolean ran = false;
+        List<Run<S>> answered = new ArrayList<>();
+        while (!batch.isFull() && elapsed < BATCH_NANOS) {
+            Update<S> update = returned.isEmpty() ? driver.poll() : returned.removeFirst();
+            if (update == null) {
+                break;
+            }
+            boolean mayAnswer =
+                    !confirmed.isEmpty() && confirmed.remove(update) && batch.runs.isEmpty() && !batch.chained;
+            if (update.isOpen()) {
+                Run<S> run = Run.of(update, schema, batch, bytesMax, version);
+                if (mayAnswer && !run.writes()) {
+                    answered.add(run);
+                } else if (!batch.add(run, bytesMax)) {
+                    returned.addFirst(update);
+                }
+                ran = true;
+                elapsed = driver.nanoTime() - start;
+            }
+        }
+        batch.runNanos += elapsed;
+        answer(answered);
+        return ran;
+    }
+
+    private void send(Batch<S> batch) {
+        List<Run<S>> runs = batch.runs;
+        Layer layer = batch.layer;
+        int sent = 0;
+        while (sent < runs.size()
+                && (!runs.get(sent).writes() || runs.get(sent).update().markSent())) {
+            sent++;
+        }
+        if (sent < runs.size()) {
+            // An update has ended since it ran, and the later ones may have read its writes.
+            giveBack(runs.subList(sent + 1, runs.size()));
+            runs = runs.subList(0, sent);
+            layer = new Layer();
+            for (Run<S> run : runs) {
+                run.parts().forEach(layer::add);
+            }
+            if (runs.isEmpty() && !lost) {
+                return;
+            }
+        }
+        long now = driver.nanoTime();
+        long deadline = runs.isEmpty() ? now + ROUND_TRIP_NANOS_MAX : latestDeadline(runs);
+        long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(2 * (batch.runNanos + roundTripNanos), deadline - now));
+        int turnMillis = (int) Math.min(turnNanos / MILLISECOND, Integer.MAX_VALUE);
+        Patch patch = new Patch(nextId++, batch.chained, batch.base.revision(), turnMillis, layer.parts());
+        Attempt<S> attempt = new Attempt<>(patch.id(), layer, PatchFormat.encode(patch), runs, deadline);
+        inFlight.add(attempt);
+        driver.propose(attempt);
+    }
+
+    private long latestDeadline(List<Run<S>> runs) {
+        long latest = runs.getFirst().update().deadlineNanos();
+        for (Run<S> run : runs) {
+            latest += Math.max(0, run.update().deadlineNanos() - latest);
+        }
+        return latest;
+    }
+
+    // ---- Outcomes
+
+    /** @param tookNanos the time from the proposal to its result */
+    public void onWon(Attempt<S> attempt, long tookNanos) {
+        roundTripNanos = Math.min(tookNanos, ROUND_TRIP_NANOS_MAX);
+        if (inFlight.remove(attempt)) {
+            lost = false;
+            park(attempt.runs());
+        }
+    }
+
+    /** Reports any other verdict. */
+    public void onLost(Attempt<S> attempt, long tookNanos) {
+        roundTripNanos = Math.min(tookNanos, ROUND_TRIP_NANOS_MAX);
+        if (abandonFrom(attempt)) {
+            lost = true;
+            giveBack(attempt.runs());
+        }
+    }
+
+    /** Reports that the command was not applied, and never will be. */
+    public void onNotApplied(Attempt<S> attempt, Throwable failure) {
+        if (abandonFrom(attempt)) {
+            lost = false;
+            driver.fail(updatesOf(attempt.runs()), failure);
+        }
+    }
+
+    /** Reports that the command may have won, or may still win. Each later one then needs its own verdict. */
+    public void onUnknown(Attempt<S> attempt, Throwable failure) {
+        if (inFlight.remove(attempt)) {
+            draining = true;
+            lost = false;
+            driver.fail(updatesOf(attempt.runs().stream().filter(Run::writes).toList()), failure);
+            giveBack(attempt.runs().stream().filter(run -> !run.writes()).toList());
+        }
+    }
+
+    /**
+     * Forgets a command that cannot win, and the later ones that build on it. Returns false if it was forgotten before.
+     */
+    private boolean abandonFrom(Attempt<S> attempt) {
+        int index = inFlight.indexOf(attempt);
+        if (index < 0) {
+            return false;
+        }
+        while (inFlight.size() > index + 1) {
+            giveBack(inFlight.removeLast().runs());
+        }
+        inFlight.removeLast();
+        draining = true;
+        return true;
+    }
+
+    /**
+     * Reports the end of a read barrier.
+     *
+     * @param head this node's applied state, read after the barrier has completed
+     */
+    public void onBarrier(Object token, RecordState head, @Nullable Throwable failure) {
+        Batch<S> batch = reading;
+        if (batch == null || !batch.equals(token)) {
+            return; // A command has carried its runs.
+        }
+        reading = null;
+        List<Run<S>> before = batch.runs.subList(0, covered);
+        giveBack(batch.runs.subList(covered, batch.runs.size()));
+        if (failure != null) {
+            driver.fail(updatesOf(before), failure);
+        } else if (head.isCurrent(batch.layer.parts(), batch.base.revision())) {
+            answer(before);
+        } else {
+            giveBack(before);
+            confirmed.addAll(updatesOf(before));
+        }
+    }
+
+    private void answer(List<Run<S>> runs) {
+        if (!runs.isEmpty()) {
+            driver.answer(runs);
+            park(runs);
+        }
+    }
+
+    private void park(List<Run<S>> runs) {
+        for (Run<S> run : runs) {
+            if (run.outcome() instanceof Outcome.Parked(int version)) {
+                run.update().markParked(version);
+                parked.add(new Run<>(run.update(), run.outcome(), List.of(), 0, false));
+            }
+        }
+    }
+
+    private void unpark() {
+        if (!parked.isEmpty()) {
+            int active = driver.activeVersion();
+            parked.removeIf(run -> !run.update().isOpen()
+                    || (run.outcome() instanceof Outcome.Parked(int version)
+                            && version <= active
+                            && returned.add(run.update())));
+        }
+    }
+
+    /** Puts updates back before all that wait, in their order. */
+    private void giveBack(List<Run<S>> runs) {
+        for (Run<S> run : runs.reversed()) {
+            run.update().markUnsent();
+            returned.addFirst(run.update());
+        }
+    }
+
+    private List<Update<S>> updatesOf(List<Run<S>> runs) {
+        return runs.stream().map(Run::update).toList();
+    }
+}

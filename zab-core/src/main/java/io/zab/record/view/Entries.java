@@ -1,0 +1,37 @@
+package io.zab.record.view;
+
+import io.zab.codec.MapCodec;
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.Key;
+import org.jspecify.annotations.Nullable;
+
+/** The contents of one map, as all its views share them. Each method that reveals something notes that read. */
+sealed interface Entries permits Draft, Frozen {
+    MapCodec codec();
+
+    boolean contains(Key key);
+
+    @Nullable
+    Object get(Key key);
+
+    /** Returns all keys. Only {@link #valueOf} gives their values. */
+    PersistentMap<Key, Cell> scan();
+
+    /** Returns the value of an entry of a {@link #scan} whose key is still present. */
+    Object valueOf(PersistentMap.Node<Key, Cell> entry);
+
+    /** Returns the value that was put for a key since {@code earlier} was read, or else that value. It never throws. */
+    Object refresh(Key key, Object earlier);
+
+    /** Returns whether the key was absent. */
+    boolean put(Key key, Object value);
+
+    /** Returns whether the key was present. */
+    boolean remove(Key key);
+
+    void clear();
+
+    /** Counts the changes to the set of keys. */
+    int modifications();
+}

@@ -1,0 +1,67 @@
+package io.zab.record.view;
+
+import io.zab.codec.MapCodec;
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.Key;
+import org.jspecify.annotations.Nullable;
+
+/** A map that never changes. It decodes a value for each read, so any threads may share it. */
+record Frozen(int map, MapCodec codec, PersistentMap<Key, Cell> entries, ReadObserver observer) implements Entries {
+    private @Nullable Cell find(Key key) {
+        observer.onKey(map, key);
+        return entries.get(key);
+    }
+
+    @Override
+    public boolean contains(Key key) {
+        return find(key) != null;
+    }
+
+    @Override
+    public @Nullable Object get(Key key) {
+        Cell cell = find(key);
+        return cell == null ? null : codec.decodeValue(cell.value(), false);
+    }
+
+    @Override
+    public PersistentMap<Key, Cell> scan() {
+        observer.onScan(map);
+        return entries;
+    }
+
+    @Override
+    public Object valueOf(PersistentMap.Node<Key, Cell> entry) {
+        return codec.decodeValue(entry.value().value(), false);
+    }
+
+    @Override
+    public Object refresh(Key key, Object earlier) {
+        return earlier;
+    }
+
+    @Override
+    public boolean put(Key key, Object value) {
+        throw readOnly();
+    }
+
+    @Override
+    public boolean remove(Key key) {
+        throw readOnly();
+    }
+
+    @Override
+    public void clear() {
+        throw readOnly();
+    }
+
+    @Override
+    public int modifications() {
+        return 0;
+    }
+
+    private UnsupportedOperationException readOnly() {
+        return new UnsupportedOperationException(
+                codec.name() + " is read-only here. Change it in a function that you pass to update or execute");
+    }
+}

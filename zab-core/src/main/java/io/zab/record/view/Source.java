@@ -1,0 +1,14 @@
+package io.zab.record.view;
+
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.Key;
+import org.jspecify.annotations.Nullable;
+
+/** The maps that a function begins with. */
+public interface Source {
+    byte @Nullable [] find(int map, Key key);
+
+    /** Returns a whole map, which can cost more than finding a few keys. The revisions of its cells have no meaning. */
+    PersistentMap<Key, Cell> entries(int map);
+}

@@ -1,0 +1,62 @@
+package io.zab.record.view;
+
+import io.zab.codec.RecordSchema;
+import io.zab.record.state.Key;
+import io.zab.record.state.RecordState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Creates the read-only instances of a record. */
+public final class Views {
+    /** One map of a record, or a range of it. */
+    public record Selection(int map, Predicate<Key> range) {}
+
+    private Views() {}
+
+    /** Returns an instance that never changes, and that any thread may keep. */
+    public static <S> S of(RecordSchema<S> schema, RecordState state, ReadObserver observer) {
+        return schema.create(componentsOf(freeze(schema, state, observer)));
+    }
+
+    /** @throws IllegalArgumentException if the record's constructor replaces a map or writes to one */
+    public static void requireKept(RecordSchema<?> schema) {
+        try {
+            schema.requireKept(componentsOf(freeze(schema, RecordState.EMPTY, ReadObserver.NONE)));
+        } catch (UnsupportedOperationException e) {
+            throw new IllegalArgumentException(
+                    "A replicated record's constructor runs for each read and update, so it must change no map. "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** @throws IllegalArgumentException if the function returns anything but a component or a range of one */
+    public static <S> Selection select(RecordSchema<S> schema, Function<? super S, ? extends Map<?, ?>> selector) {
+        if (selector.apply(of(schema, RecordState.EMPTY, ReadObserver.NONE)) instanceof MapView view
+                && view.entries() instanceof Frozen frozen) {
+            return new Selection(frozen.map(), view.range()::contains);
+        }
+        throw new IllegalArgumentException("The function of watch must return one of the record's maps, or a subMap,"
+                + " headMap or tailMap of one. Filter or convert the entries in the listener");
+    }
+
+    private static List<Frozen> freeze(RecordSchema<?> schema, RecordState state, ReadObserver observer) {
+        List<Frozen> maps = new ArrayList<>();
+        for (int map = 0; map < schema.maps().size(); map++) {
+            maps.add(new Frozen(map, schema.maps().get(map), state.table(map).entries(), observer));
+        }
+        return maps;
+    }
+
+    static Object[] componentsOf(List<? extends Entries> maps) {
+        Object[] components = new Object[maps.size()];
+        for (int map = 0; map < components.length; map++) {
+            MapView view = new MapView(maps.get(map), Range.ALL, false);
+            components[map] = maps.get(map).codec().isSet() ? new KeySetView(view) : view;
+        }
+        return components;
+    }
+}

@@ -1,0 +1,54 @@
+package io.zab.record.view;
+
+import io.zab.PayloadTooLargeException;
+import io.zab.codec.RecordSchema;
+import io.zab.record.state.Part;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The maps of one run of a function. They refuse every use once it has returned. */
+public final class Workspace<S> {
+    /** @param version the lowest that can read the writes */
+    public record Effects(List<Part> parts, int version) {}
+
+    private final RecordSchema<S> schema;
+    private final List<Draft> drafts = new ArrayList<>();
+
+    public Workspace(RecordSchema<S> schema, Source source) {
+        this.schema = schema;
+        for (int map = 0; map < schema.maps().size(); map++) {
+            drafts.add(new Draft(map, schema.maps().get(map), source));
+        }
+    }
+
+    /** Runs the function once, and passes on what it throws. */
+    public @Nullable Object run(Function<? super S, ? extends @Nullable Object> function) {
+        try {
+            return function.apply(schema.create(Views.componentsOf(drafts)));
+        } finally {
+            drafts.removeIf(draft -> !draft.close());
+        }
+    }
+
+    /** Returns what the run has read, without its writes. */
+    public List<Part> reads() {
+        return drafts.stream().map(Draft::reads).toList();
+    }
+
+    /**
+     * Returns what the run has read and written.
+     *
+     * @throws PayloadTooLargeException if the writes take more than {@code bytesMax}
+     * @throws RuntimeException if a value cannot be stored
+     */
+    public Effects effects(int bytesMax, int activeVersion) {
+        WriteLimits limits = new WriteLimits(bytesMax, activeVersion < schema.version());
+        List<Part> parts = new ArrayList<>(drafts.size());
+        for (Draft draft : drafts) {
+            parts.add(draft.effects(limits));
+        }
+        return new Effects(parts, limits.version());
+    }
+}

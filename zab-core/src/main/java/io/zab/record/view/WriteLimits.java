@@ -1,0 +1,46 @@
+package io.zab.record.view;
+
+import io.zab.PayloadTooLargeException;
+import io.zab.codec.MapCodec;
+import io.zab.record.state.PatchFormat;
+import io.zab.record.state.Step;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the size of one function's writes as they are encoded, and finds the version that they need. */
+final class WriteLimits {
+    private final int bytesMax;
+    private final boolean checksVersions;
+    private long bytes;
+    private int version = 1;
+
+    /** @param checksVersions false if the active version can read everything */
+    WriteLimits(int bytesMax, boolean checksVersions) {
+        this.bytesMax = bytesMax;
+        this.checksVersions = checksVersions;
+    }
+
+    /** A value that was stored under a higher limit may still be read. */
+    byte[] encode(MapCodec codec, Object value, byte @Nullable [] stored) {
+        return codec.encodeValue(value, Math.max(bytesMax, stored == null ? 0 : stored.length));
+    }
+
+    /** @param value null for a removal */
+    void admit(MapCodec codec, Step write, @Nullable Object value) {
+        bytes += PatchFormat.sizeOf(write);
+        if (bytes > bytesMax) {
+            throw new PayloadTooLargeException("Not applied: the writes take more than " + bytesMax + " bytes");
+        }
+        byte[] encoded = write.value();
+        if (value != null && encoded != null) {
+            codec.requireReadable(encoded);
+            if (checksVersions) {
+                version = Math.max(
+                        version, codec.since(codec.decodeKey(write.key().bytes()), value));
+            }
+        }
+    }
+
+    int version() {
+        return version;
+    }
+}

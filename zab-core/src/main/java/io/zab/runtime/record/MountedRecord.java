@@ -1,0 +1,194 @@
+package io.zab.runtime.record;
+
+import io.zab.Codec;
+import io.zab.MountHost;
+import io.zab.MountListener;
+import io.zab.codec.RecordSchema;
+import io.zab.record.state.Patch;
+import io.zab.record.view.ReadObserver;
+import io.zab.record.view.Views;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link io.zab.Replicated}, and ties the record's threads to the life of its node. Thread-safe. */
+public final class MountedRecord<S> implements MountListener {
+    /** The limit of {@link MountListener#onClosing}, and of the wait for a thread's end. */
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private record Running<S>(RecordHost host, Timer timer, Updater<S> updater, Waiters<S> waiters, Watches watches) {
+        List<Worker> workers() {
+            return List.of(updater.worker, waiters.worker, watches.worker, timer.worker);
+        }
+    }
+
+    private final String name;
+    private final String label;
+    private final RecordSchema<S> schema;
+    private final PatchCodec codec;
+    private final RecordMachine machine;
+    private final Map<Long, Watch> watches = new ConcurrentSkipListMap<>();
+    private final AtomicLong watchNumbers = new AtomicLong();
+    private volatile @Nullable Running<S> running;
+
+    public MountedRecord(String name, Class<S> type) {
+        this.name = name;
+        this.label = "the record \"" + name + "\"";
+        this.schema = RecordSchema.of(type);
+        Views.requireKept(schema);
+        this.codec = new PatchCodec(schema.layout());
+        this.machine = new RecordMachine(codec.layout(), this::onChange);
+    }
+
+    public int version() {
+        return schema.version();
+    }
+
+    public Codec<Patch> codec() {
+        return codec;
+    }
+
+    public RecordMachine machine() {
+        return machine;
+    }
+
+    /** Returns the latest state. Call it on the apply thread, or without a node. */
+    public S view() {
+        return Views.of(schema, machine.state(), ReadObserver.NONE);
+    }
+
+    /** @param deadline null for the node's default */
+    public CompletableFuture<@Nullable Object> update(
+            Function<? super S, ? extends @Nullable Object> function, @Nullable Duration deadline) {
+        Running<S> started = running();
+        return started.updater.submit(function, deadline != null ? deadline : started.host.proposeTimeout());
+    }
+
+    public CompletableFuture<@Nullable Object> await(
+            Function<? super S, ? extends Optional<?>> condition, Duration deadline) {
+        return running().waiters.submit(condition, deadline);
+    }
+
+    public AutoCloseable watch(
+            Function<? super S, ? extends Map<?, ?>> selector, BiConsumer<Object, Optional<Object>> listener) {
+        Views.Selection selection = Views.select(schema, selector);
+        Watch watch = new Watch(schema.maps().get(selection.map()), selection, listener);
+        long number = watchNumbers.incrementAndGet();
+        watches.put(number, watch);
+        startWatches();
+        return () -> {
+            watch.close();
+            watches.remove(number);
+        };
+    }
+
+    private void startWatches() {
+        Running<S> started = running;
+        if (started != null && !watches.isEmpty()) {
+            started.watches.worker.start();
+            started.watches.worker.wake();
+        }
+    }
+
+    private Running<S> running() {
+        Running<S> started = running;
+        if (started == null) {
+            throw new IllegalStateException("No node has been started with " + label
+                    + ". Pass its mount() to ZabNodeBuilder.mount, then call start()");
+        }
+        return started;
+    }
+
+    private void onChange() {
+        Running<S> started = running;
+        if (started != null) {
+            started.updater.onChange();
+            started.waiters.onChange();
+            started.watches.onChange();
+        }
+    }
+
+    // ---- The node's events
+
+    @Override
+    public boolean hasSessions() {
+        return false;
+    }
+
+    @Override
+    public void onStart(MountHost mountHost) {
+        RecordHost host = (RecordHost) mountHost;
+        Timer timer = new Timer(host, name);
+        ServedState served = new ServedState(machine, host.scope().board());
+        Running<S> started = new Running<>(
+                host,
+                timer,
+                new Updater<>(host, name, label, schema, machine, timer),
+                new Waiters<>(host, name, label, schema, served, timer),
+                new Watches(host, name, label, watches.values(), served, timer));
+        running = started;
+        timer.worker.start();
+        started.updater.worker.start();
+        startWatches();
+    }
+
+    @Override
+    public void onReady(boolean ready) {
+        running().workers().forEach(Worker::wake);
+    }
+
+    /** Lets the accepted updates finish, as the node does for proposals. */
+    @Override
+    public void onClosing() {
+        Running<S> started = running();
+        started.updater.calls.close();
+        started.waiters.calls.close();
+        started.waiters.calls.abortAll();
+        RecordHost host = started.host;
+        boolean mayWait = !host.isApplicationThread() && !started.updater.worker.isCurrent();
+        long until = System.nanoTime() + CLOSE_NANOS;
+        while (mayWait
+                && !started.updater.calls.allDecided()
+                && host.scope().board().peer().established()
+                && host.scope().stop().get() == null
+                && !Thread.currentThread().isInterrupted()
+                && until - System.nanoTime() > 0) {
+            LockSupport.parkNanos(CLOSE_POLL_NANOS);
+        }
+        started.updater.withdrawAll();
+    }
+
+    @Override
+    public void onFatalError(Throwable cause) {
+        stop(running());
+    }
+
+    @Override
+    public void onClosed() {
+        Running<S> started = running();
+        stop(started);
+        long until = System.nanoTime() + CLOSE_NANOS;
+        started.workers().forEach(worker -> worker.awaitEnd(until));
+        if (!started.host.isApplicationThread()) {
+            started.host.callbacks().awaitIdle(until);
+        }
+    }
+
+    private void stop(Running<S> started) {
+        watches.values().forEach(Watch::close);
+        started.workers().forEach(Worker::close);
+        started.updater.calls.abortAll();
+        started.waiters.calls.abortAll();
+    }
+}

@@ -1,0 +1,117 @@
+package io.zab.runtime.record;
+
+import io.zab.DeadlinePassedException;
+import io.zab.NodeClosedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.record.update.Update;
+import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.support.Nanos;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@code update}. It fails as not applied only if it has first withdrawn its writes from being sent. */
+final class UpdateCall<S> extends Call implements Update<S> {
+    static final String UNKNOWN_ADVICE =
+            ". The update may have been applied, or may still be, at most once. Retry only if it is idempotent";
+
+    /** How long a sent update outlasts its deadline. The node can often still report that its command was not applied. */
+    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private enum Phase {
+        UNSENT,
+        SENT,
+        WITHDRAWN
+    }
+
+    private final Function<? super S, ? extends @Nullable Object> function;
+    private final Updater<S> updater;
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.UNSENT);
+    private volatile int parkedFor;
+
+    UpdateCall(Updater<S> updater, Function<? super S, ? extends @Nullable Object> function, Duration deadline) {
+        super(updater.host, updater.calls, deadline);
+        this.updater = updater;
+        this.function = function;
+    }
+
+    @Override
+    public @Nullable Object run(S state) {
+        return updater.call(function, state);
+    }
+
+    @Override
+    public boolean isOpen() {
+        if (future().isDone()) {
+            withdraw(CancellationException::new);
+        } else if (System.nanoTime() - deadlineNanos() >= 0) {
+            withdraw(deadlineFailure());
+        }
+        return phase.get() != Phase.WITHDRAWN && !isDecided();
+    }
+
+    @Override
+    public boolean markSent() {
+        return isOpen() && phase.compareAndSet(Phase.UNSENT, Phase.SENT);
+    }
+
+    @Override
+    public void markUnsent() {
+        phase.compareAndSet(Phase.SENT, Phase.UNSENT);
+    }
+
+    @Override
+    public void markParked(int version) {
+        parkedFor = version;
+    }
+
+    /** Fails it unless its writes have been sent, and returns whether they never will be. */
+    boolean withdraw(Supplier<? extends Throwable> failure) {
+        if (phase.compareAndExchange(Phase.UNSENT, Phase.WITHDRAWN) == Phase.SENT) {
+            return false;
+        }
+        end(failure);
+        return true;
+    }
+
+    @Override
+    void expire(long now) {
+        if (!withdraw(deadlineFailure()) && now - deadlineNanos() >= GRACE_NANOS) {
+            end(() -> unknown(describeDeadline() + " after the update was proposed"));
+        }
+    }
+
+    @Override
+    void abort() {
+        if (!withdrawAtClose()) {
+            end(() -> unknown(describeEnd() + " after the update was proposed"));
+        }
+    }
+
+    boolean withdrawAtClose() {
+        return withdraw(() -> new NodeClosedException(RequestExceptions.NOT_APPLIED + describeEnd()
+                + " before the update was applied. Retrying on another node is safe"));
+    }
+
+    private String describeEnd() {
+        return RequestExceptions.describeEnd(host.scope().stop().describeFailure());
+    }
+
+    private static OutcomeUnknownException unknown(String cause) {
+        return new OutcomeUnknownException("Outcome unknown: " + cause + UNKNOWN_ADVICE);
+    }
+
+    private Supplier<DeadlinePassedException> deadlineFailure() {
+        String obstacle = updater.describeObstacle(parkedFor);
+        return () -> new DeadlinePassedException(
+                RequestExceptions.NOT_APPLIED + describeDeadline() + "; " + obstacle + ". Retrying is safe");
+    }
+
+    private String describeDeadline() {
+        return "the deadline of " + Nanos.millis(deadline()) + " ms passed";
+    }
+}

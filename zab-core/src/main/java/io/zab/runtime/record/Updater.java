@@ -1,0 +1,271 @@
+package io.zab.runtime.record;
+
+import io.zab.MountHost.Lane;
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.ResultLostException;
+import io.zab.ZabException;
+import io.zab.codec.RecordSchema;
+import io.zab.concurrent.ZabFuture;
+import io.zab.protocol.control.Standing;
+import io.zab.record.state.RecordState;
+import io.zab.record.state.Verdict;
+import io.zab.record.update.Attempt;
+import io.zab.record.update.Driver;
+import io.zab.record.update.Outcome;
+import io.zab.record.update.Proposer;
+import io.zab.record.update.Run;
+import io.zab.record.update.Update;
+import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.status.StatusBoard;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a record's {@link Proposer} to its callers and its node. One thread runs the proposer and all functions. */
+final class Updater<S> implements Driver<S> {
+    /** No event announces an activation, or the end of every reason not to serve. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    final RecordHost host;
+    final OpenCalls calls;
+    final Worker worker;
+    private final String label;
+    private final RecordMachine machine;
+    private final Timer timer;
+    private final Proposer<S> proposer;
+    private final Lane lane;
+
+    /** The outcomes for the proposer, which receive the applied state. The commands and barriers in flight bound them. */
+    private final Queue<Consumer<RecordState>> reports = new ConcurrentLinkedQueue<>();
+
+    // Both are true during a step. Otherwise they spare the apply thread a wake-up.
+    private volatile boolean awaitsState;
+    private volatile boolean awaitsWins;
+
+    Updater(RecordHost host, String name, String label, RecordSchema<S> schema, RecordMachine machine, Timer timer) {
+        this.host = host;
+        this.label = label;
+        this.machine = machine;
+        this.timer = timer;
+        this.calls = timer.newCalls("updates of " + label);
+        this.worker = new Worker(host, name + "-update", this::step);
+        this.lane = host.waitsForRoom() ? Lane.DIRECT_WAITING : Lane.DIRECT;
+        this.proposer = new Proposer<>(schema, this, host.node().status().id().value(), new SecureRandom().nextLong());
+        timer.watch(
+                worker,
+                "update stalled: a function of " + label
+                        + " has not returned for 3 s, so this node's other updates of it wait");
+    }
+
+    /** Any thread. */
+    CompletableFuture<@Nullable Object> submit(
+            Function<? super S, ? extends @Nullable Object> function, Duration deadline) {
+        UpdateCall<S> call = new UpdateCall<>(this, function, deadline);
+        ZabException refusal = host.refuseInApply();
+        refusal = refusal != null ? refusal : calls.admit(call, RequestExceptions.NOT_APPLIED);
+        if (refusal != null) {
+            return ZabFuture.failed(refusal);
+        }
+        calls.offer(call);
+        worker.wake();
+        return call.future();
+    }
+
+    /** Fails the updates that have not been sent, because the node closes. Any thread. */
+    void withdrawAll() {
+        calls.forEach(call -> ((UpdateCall<?>) call).withdrawAtClose());
+    }
+
+    /** Apply thread. */
+    void onChange() {
+        if (awaitsState) {
+            worker.wake();
+        }
+    }
+
+    @Nullable
+    Object call(Function<? super S, ? extends @Nullable Object> function, S state) {
+        worker.beginCall(true);
+        try {
+            timer.onCall();
+            return function.apply(state);
+        } finally {
+            worker.endCall();
+        }
+    }
+
+    private long step() {
+        awaitsState = true;
+        awaitsWins = true;
+        int due = reports.size();
+        RecordState head = machine.head(); // It includes all that those commands and barriers have reached.
+        if (head == null) {
+            return Worker.IDLE;
+        }
+        for (; due > 0; due--) {
+            reports.remove().accept(head);
+        }
+        long wait = isServing() ? proposer.advance(head) : pause();
+        awaitsState = proposer.awaitsTurn();
+        awaitsWins = awaitsState || proposer.hasReturned() || calls.hasArrivals();
+        return proposer.hasParked() ? Math.min(wait, checkParked()) : wait;
+    }
+
+    /** Without a leader the updates stay here, where they can be cancelled, and fail as not applied. */
+    private boolean isServing() {
+        StatusBoard board = host.scope().board();
+        return board.peer().established() && board.hasCaughtUp() && board.standing() == Standing.SERVING;
+    }
+
+    private long pause() {
+        ZabException suspended = host.exceptions().suspended(RequestExceptions.NOT_APPLIED);
+        if (suspended != null) {
+            calls.forEach(call -> ((UpdateCall<?>) call).withdraw(() -> suspended));
+        }
+        return calls.allDecided() && !proposer.awaitsTurn() ? Worker.IDLE : POLL_NANOS;
+    }
+
+    /** A hold may last for days, so its updates fail at once, as proposals do. */
+    private long checkParked() {
+        String hold = host.heldUpgrade();
+        if (hold != null) {
+            proposer.failParked(new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
+        }
+        return POLL_NANOS;
+    }
+
+    /** Returns a clause that says why an update has not been applied in time. */
+    String describeObstacle(int parkedFor) {
+        StatusBoard board = host.scope().board();
+        String notReady = board.notReadyReason();
+        if (notReady != null) {
+            return board.nodeLabel() + " is not ready: " + notReady;
+        }
+        return parkedFor > activeVersion()
+                ? "the update writes something that needs version " + parkedFor + " of " + label + ", but version "
+                        + activeVersion() + " is active until all nodes run the new release"
+                : "the update was waiting for its function, earlier updates or conflicting ones of " + label;
+    }
+
+    // ---- For the proposer
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public int payloadBytesMax() {
+        return host.payloadBytesMax();
+    }
+
+    @Override
+    public int activeVersion() {
+        return Math.max(1, host.activeVersion());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Only submit adds to the queue.
+    public @Nullable Update<S> poll() {
+        return (Update<S>) calls.poll();
+    }
+
+    @Override
+    public void propose(Attempt<S> attempt) {
+        long start = System.nanoTime();
+        Duration deadline = Duration.ofNanos(attempt.deadlineNanos() - start);
+        whenDone(host.propose(attempt.command(), 1, deadline, lane), (verdict, failure) -> {
+            long took = System.nanoTime() - start;
+            if (verdict == Verdict.WON) {
+                // Answering here saves a thread's wake-up, and does not wait for a slow function.
+                boolean parks = answerAll(attempt.runs());
+                reports.add(_ -> proposer.onWon(attempt, took));
+                if (parks || awaitsWins) {
+                    worker.wake();
+                }
+            } else if (failure == null) {
+                report(_ -> proposer.onLost(attempt, took));
+            } else if (failure instanceof NotAppliedException) {
+                report(_ -> proposer.onNotApplied(attempt, failure));
+            } else {
+                report(_ -> proposer.onUnknown(attempt, asUnknown(failure)));
+            }
+        });
+    }
+
+    /** A lost result does not say whether the command has won. */
+    private static Throwable asUnknown(Throwable failure) {
+        return failure instanceof ResultLostException
+                ? new OutcomeUnknownException(
+                        "Outcome unknown: this node caught up from a snapshot, which does not show"
+                                + " whether the update conflicted with another" + UpdateCall.UNKNOWN_ADVICE)
+                : failure;
+    }
+
+    @Override
+    public void readBarrier(Object token, long deadlineNanos) {
+        Duration deadline = Duration.ofNanos(deadlineNanos - System.nanoTime());
+        whenDone(
+                host.readBarrier(deadline, lane),
+                (_, failure) -> report(head -> proposer.onBarrier(token, head, failure)));
+    }
+
+    private <T extends @Nullable Object> void whenDone(
+            CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> action) {
+        var _ = future.whenComplete((result, failure) -> {
+            try {
+                action.accept(result, failure);
+            } catch (Throwable t) {
+                host.fail(t); // The proposer would wait for this outcome for ever.
+            }
+        });
+    }
+
+    private void report(Consumer<RecordState> outcome) {
+        reports.add(outcome);
+        worker.wake();
+    }
+
+    @Override
+    public void answer(List<Run<S>> runs) {
+        answerAll(runs);
+    }
+
+    /** Returns whether one of the runs is parked. */
+    private boolean answerAll(List<Run<S>> runs) {
+        List<Call> decided = new ArrayList<>(runs.size());
+        boolean parks = false;
+        for (Run<S> run : runs) {
+            Call call = (Call) run.update();
+            boolean ended = switch (run.outcome()) {
+                case Outcome.Returned returned -> call.succeed(returned.result());
+                case Outcome.Threw(Throwable thrown) -> call.fail(() -> thrown);
+                case Outcome.TooLarge _ -> call.fail(host::refuseAsTooLarge);
+                case Outcome.Parked _ -> {
+                    parks = true;
+                    yield false;
+                }
+            };
+            if (ended) {
+                decided.add(call);
+            }
+        }
+        host.callbacks().deliver(decided);
+        return parks;
+    }
+
+    @Override
+    public void fail(List<Update<S>> updates, Throwable failure) {
+        updates.forEach(update -> ((Call) update).end(() -> failure));
+    }
+}

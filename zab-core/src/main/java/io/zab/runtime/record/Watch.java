@@ -1,0 +1,54 @@
+package io.zab.runtime.record;
+
+import io.zab.codec.MapCodec;
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.Key;
+import io.zab.record.state.RecordState;
+import io.zab.record.view.Views.Selection;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** One call of {@code watch}. It keeps the version of the map that it has reported, and no queue. */
+final class Watch {
+    private final MapCodec codec;
+    private final Selection selection;
+    private final BiConsumer<Object, Optional<Object>> listener;
+    private PersistentMap<Key, Cell> reported = PersistentMap.empty();
+    private volatile boolean closed;
+
+    Watch(MapCodec codec, Selection selection, BiConsumer<Object, Optional<Object>> listener) {
+        this.codec = codec;
+        this.selection = selection;
+        this.listener = listener;
+    }
+
+    String name() {
+        return codec.name();
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    /** Reports the changes since the last call, in the order of their keys. {@code caller} runs each call of the listener. */
+    void report(RecordState head, Consumer<Runnable> caller) {
+        PersistentMap<Key, Cell> before = reported;
+        reported = head.table(selection.map()).entries();
+        for (Key key : before.differences(reported)) {
+            if (closed) {
+                return;
+            } else if (selection.range().test(key)) {
+                Cell old = before.get(key);
+                Cell now = reported.get(key);
+                if (old == null || now == null || !Arrays.equals(old.value(), now.value())) {
+                    caller.accept(() -> listener.accept(
+                            codec.decodeKey(key.bytes()),
+                            Optional.ofNullable(now).map(cell -> codec.decodeValue(cell.value(), false))));
+                }
+            }
+        }
+    }
+}
