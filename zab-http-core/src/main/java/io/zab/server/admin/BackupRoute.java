@@ -3,6 +3,7 @@ package io.zab.server.admin;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.embedded.internal.admin.ClusterOperations;
+import io.zab.recipes.internal.node.console.Audit;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -17,13 +18,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,17 +43,22 @@ public final class BackupRoute implements RouteTable {
     private static final int PART_BYTES = 256 * 1024;
 
     private final ZabNode node;
-    private final Path temporaryDirectory;
+    private final List<Path> directories;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    private BackupRoute(ZabNode node, Path temporaryDirectory) {
+    private BackupRoute(ZabNode node, List<Path> directories) {
         this.node = node;
-        this.temporaryDirectory = temporaryDirectory;
+        this.directories = directories;
     }
 
-    public static Routes of(ZabNode node, Path temporaryDirectory) {
-        NewFile.deleteAbandoned(temporaryDirectory, System.currentTimeMillis());
-        return new BackupRoute(node, temporaryDirectory);
+    /** Returns a route that writes its temporary file into the first of the directories that can hold it. */
+    public static Routes of(ZabNode node, List<Path> directories) {
+        directories.forEach(directory -> NewFile.deleteAbandoned(directory, System.currentTimeMillis()));
+        return new BackupRoute(node, List.copyOf(directories));
+    }
+
+    public static Routes of(ZabNode node, Path directory) {
+        return of(node, List.of(directory));
     }
 
     @Override
@@ -66,19 +76,60 @@ public final class BackupRoute implements RouteTable {
         if (!busy.compareAndSet(false, true)) {
             return refuse(503, "This node is sending another backup. Retry when it is done, or use another node");
         }
-        // A node whose data directory was deleted may hold the last copy of the state.
-        Path directory = Files.isDirectory(temporaryDirectory)
-                ? temporaryDirectory
-                : Path.of(System.getProperty("java.io.tmpdir"));
-        Path file = directory.resolve("zab-backup-" + UUID.randomUUID());
-        return new ClusterOperations(node, request.actor())
-                .backup(file, timeout)
-                .thenApplyAsync(zxid -> stream(file, zxid), threads)
-                .exceptionally(thrown -> {
-                    delete(file);
-                    busy.set(false);
-                    return Response.failure(thrown, false);
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        // The choice of a directory touches disks.
+        return CompletableFuture.supplyAsync(this::candidates, threads)
+                .thenCompose(candidates ->
+                        stage(new ClusterOperations(node, request.actor()), candidates, deadlineNanos, "", threads))
+                .exceptionally(thrown -> Response.failure(thrown, false))
+                .thenApply(response -> {
+                    if (!(response.body() instanceof Download)) {
+                        busy.set(false);
+                    }
+                    return response;
                 });
+    }
+
+    /** A node whose data directory was deleted may hold the last copy of the state. A low disk need not be tried first. */
+    private List<Path> candidates() {
+        List<Path> existing = new ArrayList<>(directories);
+        existing.removeIf(directory -> !Files.isDirectory(directory));
+        if (node.status().diskLow()) {
+            existing.sort(
+                    Comparator.comparingLong(directory -> -directory.toFile().getUsableSpace()));
+        }
+        return existing.isEmpty() ? directories : existing;
+    }
+
+    /** Only the attempt shows whether a directory is writable, and has room for the backup beside the reserve. */
+    private CompletableFuture<Response> stage(
+            ClusterOperations operations,
+            List<Path> candidates,
+            long deadlineNanos,
+            String earlierErrors,
+            Executor threads) {
+        Path file = candidates.getFirst().resolve("zab-backup-" + UUID.randomUUID());
+        List<Path> others = candidates.subList(1, candidates.size());
+        long leftMillis = Math.max(1, Math.ceilDiv(deadlineNanos - System.nanoTime(), 1_000_000));
+        return operations
+                .backup(file, Duration.ofMillis(leftMillis))
+                .thenApplyAsync(zxid -> stream(file, zxid), threads)
+                .exceptionallyComposeAsync(
+                        thrown -> {
+                            delete(file);
+                            if (!isFromDisk(thrown)) {
+                                return CompletableFuture.failedFuture(thrown);
+                            }
+                            String errors = earlierErrors + Audit.cause(thrown).getMessage();
+                            return others.isEmpty()
+                                    ? refuse(500, errors)
+                                    : stage(operations, others, deadlineNanos, errors + ". ", threads);
+                        },
+                        threads);
+    }
+
+    private static boolean isFromDisk(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).anyMatch(IOException.class::isInstance);
     }
 
     private static CompletableFuture<Response> refuse(int status, String error) {

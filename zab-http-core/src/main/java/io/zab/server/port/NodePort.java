@@ -54,7 +54,7 @@ public final class NodePort implements AutoCloseable {
     private final Values values;
     private final List<String> meteredNames;
     private final InetSocketAddress at;
-    private final Path backupDirectory;
+    private final List<Path> backupDirectories;
     private final PortThreads threads = new PortThreads();
     private final ApiSecurity security;
     private final HttpServer server;
@@ -73,10 +73,7 @@ public final class NodePort implements AutoCloseable {
         this.values = values;
         meteredNames = meteredNames(values);
         at = Addresses.listen(values);
-        // An application's container may lack a temporary directory, or count it as memory.
-        backupDirectory = values.path(Key.DATA_DIR)
-                .filter(data -> values.launcher().isApplication() && !values.flag(Key.OBSERVER, false))
-                .orElse(Path.of(System.getProperty("java.io.tmpdir")));
+        backupDirectories = backupDirectories(values);
         security = ApiSecurity.load(values, at, threads);
         try {
             server = HttpServer.withHttps(at, security.https(), threads, values::name);
@@ -90,6 +87,15 @@ public final class NodePort implements AutoCloseable {
                 (request, table) -> request.path().startsWith("/health/")
                         ? Gate.Decision.ADMITTED
                         : Gate.Decision.rejected(Response.refused(request, 503, "Try again later: " + starting())));
+    }
+
+    private static List<Path> backupDirectories(Values values) {
+        List<Path> directories = Stream.concat(
+                        Stream.of(Path.of(System.getProperty("java.io.tmpdir"))),
+                        values.path(Key.DATA_DIR).filter(_ -> !values.flag(Key.OBSERVER, false)).stream())
+                .toList();
+        // An application's container may lack a temporary directory, or count it as memory.
+        return values.launcher().isApplication() ? directories.reversed() : directories;
     }
 
     private static List<String> meteredNames(Values values) {
@@ -173,7 +179,7 @@ public final class NodePort implements AutoCloseable {
         serve(
                 StatusRoute.of(node, links == null ? null : links::security, security::status)
                         .or(probes(node::health))
-                        .or(BackupRoute.of(node, backupDirectory))
+                        .or(BackupRoute.of(node, backupDirectories))
                         .or(new MembersRoute(node, dynamic))
                         .or(new LeaderRoute(node))
                         .or(new ReplicasRoute(node))
