@@ -30,6 +30,7 @@
     </encoder>
   </appender>
   <logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
+  <logger name="org.eclipse.jetty.http.HttpParser" level="ERROR"/>
   <logger name="io.zab.audit" level="INFO" additivity="false">
     <appender-ref ref="AUDIT"/>
   </logger>

@@ -1,15 +1,15 @@
 package io.zab.server.http;
 
 import io.zab.embedded.internal.ZabLog;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
 /**
- * Keeps Jetty's routine messages out of an application's log, whose configuration zab does not own. The build of zab-http
- * redirects every use of SLF4J's {@code LoggerFactory} in its jar to this class, which therefore must not name it.
+ * Keeps Jetty's routine messages and its quotes of requests out of an application's log, whose configuration zab does not
+ * own. The build of zab-http redirects every use of SLF4J's {@code LoggerFactory} in its jar to this class, which
+ * therefore must not name it.
  */
 public final class LibraryLoggers {
     private LibraryLoggers() {}
@@ -23,22 +23,23 @@ public final class LibraryLoggers {
     }
 
     public static Logger getLogger(String name) {
-        if (name.endsWith(".jetty.util.HostPort")) {
-            return NOPLogger.NOP_LOGGER; // It warns about each request with an invalid Host header.
+        if (name.endsWith(".jetty.util.HostPort") || name.endsWith(".jetty.http.HttpParser")) {
+            return NOPLogger.NOP_LOGGER; // They quote each invalid or repeated Host header in a warning.
         }
         Logger logger = getILoggerFactory().getLogger(name);
-        return name.endsWith(".jetty.server.Server") || name.endsWith(".jetty.server.AbstractConnector")
-                ? withInfoAsDebug(logger)
-                : logger;
+        return name.contains(".jetty.") ? onlyWarningsAndErrors(logger) : logger;
     }
 
-    private static Logger withInfoAsDebug(Logger logger) {
+    /** Jetty's loggers are below "io.zab" here. At the level DEBUG, they would dump every request with its token. */
+    private static Logger onlyWarningsAndErrors(Logger logger) {
         return (Logger) Proxy.newProxyInstance(
-                Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
-                    Method target = method.getName().equals("info")
-                            ? Logger.class.getMethod("debug", method.getParameterTypes())
-                            : method;
-                    return target.invoke(logger, arguments);
+                Logger.class.getClassLoader(),
+                new Class<?>[] {Logger.class},
+                (_, method, arguments) -> switch (method.getName()) {
+                    case "isTraceEnabled", "isDebugEnabled", "isInfoEnabled" -> false;
+                    case "trace", "debug", "info", "atTrace", "atDebug", "atInfo" ->
+                        method.invoke(NOPLogger.NOP_LOGGER, arguments);
+                    default -> method.invoke(logger, arguments);
                 });
     }
 }

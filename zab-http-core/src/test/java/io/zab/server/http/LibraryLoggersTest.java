@@ -15,17 +15,20 @@ class LibraryLoggersTest {
     @CsvSource({
         "jetty.server.Server, '[[WARN] failed]'",
         "jetty.server.AbstractConnector, '[[WARN] failed]'",
+        "jetty.server.internal.HttpConnection, '[[WARN] failed]'",
         "jetty.util.HostPort, []",
-        "server.access.TokenFile, '[[INFO] started 1, [WARN] failed]'"
+        "jetty.http.HttpParser, []",
+        "server.access.TokenFile, '[[DEBUG] read, [INFO] started 1, [WARN] failed]'"
     })
-    void dropsOnlyJettysRoutineMessages(String relocatedClass, String logged) {
+    void dropsJettysRoutineMessagesAndThoseThatQuoteACaller(String relocatedClass, String logged) {
         String name = "io.zab.http.internal." + relocatedClass;
         Logger log = (Logger) LoggerFactory.getLogger(name);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         log.addAppender(lines);
-        log.setLevel(Level.INFO);
+        log.setLevel(Level.DEBUG);
 
+        LibraryLoggers.getLogger(name).debug("read");
         LibraryLoggers.getLogger(name).info("started {}", 1);
         LibraryLoggers.getLogger(name).warn("failed");
 

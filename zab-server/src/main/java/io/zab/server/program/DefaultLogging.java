@@ -21,6 +21,9 @@ import java.time.format.DateTimeFormatter;
 public final class DefaultLogging extends ContextAwareBase implements Configurator {
     @Override
     public ExecutionStatus configure(LoggerContext logs) {
+        // They quote each invalid or repeated Host header in a warning. The client gets a 400 response anyway.
+        logs.getLogger("org.eclipse.jetty.util.HostPort").setLevel(Level.ERROR);
+        logs.getLogger("org.eclipse.jetty.http.HttpParser").setLevel(Level.ERROR);
         Configurator fromFile = new DefaultJoranConfigurator();
         fromFile.setContext(logs);
         if (fromFile.configure(logs) != ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY) {
@@ -46,8 +49,6 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(stderr);
         root.setLevel(Level.WARN);
-        // It warns about each invalid Host header and quotes the client's text. The client gets a 400 response anyway.
-        logs.getLogger("org.eclipse.jetty.util.HostPort").setLevel(Level.ERROR);
         logs.getLogger("io.zab.audit").setLevel(Level.INFO);
     }
 

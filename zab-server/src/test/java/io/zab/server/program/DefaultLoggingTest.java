@@ -24,6 +24,8 @@ class DefaultLoggingTest {
                     org.slf4j.LoggerFactory.getLogger("io.zab").info("detail");
                     org.slf4j.LoggerFactory.getLogger("io.zab").warn("warn{}", "ing", new Exception(new Error("cause")));
                     org.slf4j.LoggerFactory.getLogger("io.zab.audit").info("login");
+                    org.slf4j.LoggerFactory.getLogger("org.eclipse.jetty.http.HttpParser").warn("forged");
+                    org.slf4j.LoggerFactory.getLogger("org.eclipse.jetty.util.HostPort").warn("forged");
                 }
             }
             """;
@@ -46,21 +48,21 @@ class DefaultLoggingTest {
         assertThat(stderr())
                 .contains("WARN  [main] io.zab warning", "Caused by: java.lang.Error: cause", "\tat Logs.main")
                 .containsPattern("(?m)^[-0-9]{10}T[:0-9]{8}\\.\\d{3}\\S+ INFO  \\[main] io.zab.audit login$")
-                .doesNotContain("detail");
+                .doesNotContain("detail", "forged");
     }
 
     @Test
     void namedFileReplacesTheDefaults() throws Exception {
         Path file = Files.writeString(directory.resolve("named.xml"), CONFIGURATION);
 
-        assertThat(stderr(file.toString())).contains("own detail").doesNotContain("[main]");
+        assertThat(stderr(file.toString())).contains("own detail").doesNotContain("[main]", "forged");
     }
 
     @Test
     void fileOnTheClassPathReplacesTheDefaults() throws Exception {
         Files.writeString(directory.resolve("logback.xml"), CONFIGURATION);
 
-        assertThat(stderr()).contains("own detail").doesNotContain("[main]");
+        assertThat(stderr()).contains("own detail").doesNotContain("[main]", "forged");
     }
 
     /** Runs the program without the test classes, which have a configuration file of their own. */
