@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -47,6 +48,11 @@ class HttpHostsTest {
     private static Path zab;
 
     private final String address = "127.0.0.1:" + FreePorts.ports(1).get(0);
+    private final Map<String, String> variables = new HashMap<>(Map.of(
+            "ZAB_STANDALONE", "true",
+            "ZAB_DATA_DIR", "data",
+            "ZAB_HTTP_ADDRESS", address,
+            "ZAB_HTTP_TOKENS", "tokens"));
 
     @TempDir
     Path directory;
@@ -123,6 +129,31 @@ class HttpHostsTest {
         }
     }
 
+    @Test
+    void scrapeHasZabsMetersWithoutTheJdksManagementModules() throws Exception {
+        String path = compile("alone", "-cp", "example/port/Service.java");
+
+        try (ChildProcess host =
+                start("--limit-modules=java.logging,jdk.unsupported", "-cp", path, "example.port.Service")) {
+            host.awaitOutput("operator's port at http://" + address);
+            assertThat(get("/metrics").body()).contains("zab_epoch").doesNotContain("jvm_");
+            assertStopsCleanly(host);
+        }
+    }
+
+    @Test
+    void portIgnoresTheSettingsOfTheApplicationsPrometheusClientAndJetty() throws Exception {
+        String path = compile("alone", "-cp", "example/port/Service.java");
+        variables.put("IO_PROMETHEUS_EXPORTER_HTTP_SERVER_PORT", "9401");
+        variables.put("PROMETHEUS_CONFIG", "missing.properties");
+
+        try (ChildProcess host =
+                start("-Dprometheus.config=missing.properties", "-DSTOP.PORT=0", "-cp", path, "example.port.Service")) {
+            assertOperable(host);
+            assertStopsCleanly(host);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("io.zab.spring.consumer.ConsumerProject#bootVersions")
     void portServesFromSpringBootsJarAndLeavesTheApplicationsPortAlone(String boot) throws Exception {
@@ -168,14 +199,7 @@ class HttpHostsTest {
         Files.writeString(
                 Files.createDirectories(directory.resolve("classes")).resolve("prometheus.properties"),
                 "io.prometheus.exporter.includeCreatedTimestamps=true\n");
-        return ChildProcess.java(
-                directory,
-                Map.of(
-                        "ZAB_STANDALONE", "true",
-                        "ZAB_DATA_DIR", "data",
-                        "ZAB_HTTP_ADDRESS", address,
-                        "ZAB_HTTP_TOKENS", "tokens"),
-                arguments);
+        return ChildProcess.java(directory, variables, arguments);
     }
 
     private void assertOperable(ChildProcess host) throws Exception {

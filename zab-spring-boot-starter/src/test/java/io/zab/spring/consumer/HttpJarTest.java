@@ -63,6 +63,16 @@ class HttpJarTest {
                         + "|services/io\\.zab\\..*|maven/.*/pom\\.(xml|properties))"));
     }
 
+    /** A new release of a library may read further variables, whose names the build must then change too. */
+    @Test
+    void onlyKnownClassesReadTheEnvironment() {
+        assertThat(files.keySet())
+                .filteredOn(name -> name.endsWith(".class") && files.get(name).contains("getenv"))
+                .map(name -> name.substring(name.lastIndexOf('/') + 1))
+                .containsExactlyInAnyOrder(
+                        "PrometheusPropertiesLoader.class", "ProcessorUtils.class", "CustomRequestLog.class");
+    }
+
     @Test
     void everyServiceFileNamesClassesOfTheJar() {
         assertThat(files.keySet())
