@@ -692,7 +692,7 @@ paths:
       operationId: joinGroup
       summary: Start a worker.
       tags: [work]
-      x-right: write
+      x-right: read_and_write
       parameters:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/capacity'
@@ -706,7 +706,7 @@ paths:
       operationId: renewWorker
       summary: Renew a worker, and get its items.
       tags: [work]
-      x-right: write
+      x-right: read_and_write
       parameters:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/worker'
@@ -930,6 +930,19 @@ paths:
         - $ref: '#/components/parameters/seen'
         - $ref: '#/components/parameters/timeout'
       requestBody: {$ref: '#/components/requestBodies/Value'}
+      responses:
+        '200': {$ref: '#/components/responses/Name'}
+        default: {$ref: '#/components/responses/Failure'}
+  /console/delete:
+    post:
+      operationId: consoleDelete
+      summary: Delete a setting that still has the revision seen.
+      tags: [console]
+      x-right: write
+      parameters:
+        - $ref: '#/components/parameters/target'
+        - $ref: '#/components/parameters/seen'
+        - $ref: '#/components/parameters/timeout'
       responses:
         '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
@@ -1371,10 +1384,17 @@ components:
         permits: {type: integer}
         exclusive: {type: boolean}
         revoked: {type: boolean}
+        lingering: {type: boolean, description: The hold has ended but keeps the lock taken for its HTTP client.}
+        lingerMillis: {type: integer, format: int64, description: How long the lock stays taken after the hold's end or its forced release.}
     Release:
       type: object
       properties:
         released: {type: boolean}
+        lingerMillis: {$ref: '#/components/schemas/LingerMillis'}
+    LingerMillis:
+      type: integer
+      format: int64
+      description: After the release of a hold, how long its lock stays taken for an HTTP client. A second release frees it.
     Jobs:
       type: object
       properties:
@@ -1390,6 +1410,7 @@ components:
         application: {type: string, description: Only in the list.}
         nodes: {type: array, items: {type: integer}}
         paused: {type: boolean}
+        triggered: {type: boolean, description: Whether a triggered run is waiting to start.}
         runningOn: {type: [integer, 'null']}
         since: {type: [string, 'null'], format: date-time}
         token: {type: [integer, 'null'], format: int64}
@@ -1524,3 +1545,4 @@ components:
       properties:
         warning: {type: string}
         name: {type: string}
+        lingerMillis: {$ref: '#/components/schemas/LingerMillis'}

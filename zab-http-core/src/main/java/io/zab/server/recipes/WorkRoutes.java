@@ -32,8 +32,8 @@ final class WorkRoutes {
                 RecipeRoute.of("GET", "/work/{group}", Need.READ, this::assignment),
                 RecipeRoute.of("PUT", "/work/{group}/items/{item}", Need.WRITE, this::put),
                 RecipeRoute.of("DELETE", "/work/{group}/items/{item}", Need.WRITE, this::remove),
-                RecipeRoute.of("POST", "/work/{group}/workers", Need.WRITE, this::join),
-                RecipeRoute.local("PUT", "/work/{group}/workers/{worker}", Need.WRITE, this::renew),
+                RecipeRoute.of("POST", "/work/{group}/workers", Need.READ_AND_WRITE, this::join),
+                RecipeRoute.local("PUT", "/work/{group}/workers/{worker}", Need.READ_AND_WRITE, this::renew),
                 RecipeRoute.local("DELETE", "/work/{group}/workers/{worker}", Need.WRITE, this::drain));
     }
 

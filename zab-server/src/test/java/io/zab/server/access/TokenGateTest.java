@@ -53,19 +53,20 @@ class TokenGateTest {
             GET /jobs /jobs/a /queues/a /queues/a/dead /work/a | read
             GET /config/keys /config/watch /config/keys/a/b /config/history/a/b | read
             HEAD /kv/../health/live | read
-            PUT /kv/a /locks/a/b /config/keys/a/b /work/a/items/b /work/a/workers/b | write
+            PUT /kv/a /locks/a/b /config/keys/a/b /work/a/items/b | write
+            PUT /work/a/workers/b | all
             DELETE /kv/a /locks/a/b /config/keys/a/b /work/a/items/b /work/a/workers/b | write
             DELETE /jobs/a /jobs/runs /queues/a/dead/1 | write
-            POST /locks/a /jobs/a/trigger /jobs/a/pause /jobs/a/resume /config/rollback/a/b /work/a/workers | write
+            POST /locks/a /jobs/a/trigger /jobs/a/pause /jobs/a/resume /config/rollback/a/b | write
             POST /queues/take /queues/a/ack/b /queues/a/nack/b /queues/a/extend/b /queues/a/dead/1 | write
-            POST /queues/a/take | all
-            GET /live/console.js /live/views.js /live/memory.js /live/dialog.js | open
+            POST /queues/a/take /work/a/workers | all
+            GET /live/console.js /live/views.js /live/memory.js /live/dialog.js /live/actions.js /live/focus.js | open
             POST /console/retry /console/redrive-all /console/discard-all | write
             GET /console/jobs /console/purge/counters | read
             POST /console/purge/counters | admin
             POST /console/budget /console/quota | admin
             POST /console/trigger /console/pause /console/resume /console/remove | write
-            POST /console/redrive /console/discard /console/set /console/rollback | write
+            POST /console/redrive /console/discard /console/set /console/rollback /console/delete | write
             POST /console/end /console/release | admin
             POST /members /leader /backup /replicas/compare /replicas/repair /replicas/snapshot /upgrade/finish | admin
             DELETE /holds/a/1 /jobs/a/runs/1 /jobs//runs/ | admin
