@@ -33,6 +33,8 @@ final class Exchange {
     private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
     private static final List<String> UNSUPPORTED_IN_WRITES = List.of("Content-Range", "If-Unmodified-Since");
 
+    private static final String PROBES = "/health/";
+
     /** The address from which Istio's sidecar passes on the requests of other machines. */
     private static final String SIDECAR = "127.0.0.6";
 
@@ -51,6 +53,7 @@ final class Exchange {
     private final org.eclipse.jetty.server.Request request;
     private final org.eclipse.jetty.server.Response response;
     private final Callback callback;
+    private final ConnectionLimit connections;
     private final EndPoint endPoint;
     private final Executor threads;
     private final boolean headersOnly;
@@ -60,13 +63,16 @@ final class Exchange {
     private Duration waited = Duration.ZERO;
     private boolean bodyUnread;
     private long discarded;
+    private volatile RequestLimit.@Nullable Kind counted;
     private volatile Response.@Nullable Body routed;
 
     Exchange(
             Exchanges exchanges,
             org.eclipse.jetty.server.Request request,
             org.eclipse.jetty.server.Response response,
-            Callback callback) {
+            Callback callback,
+            ConnectionLimit connections) {
+        this.connections = connections;
         this.exchanges = exchanges;
         this.request = request;
         this.response = response;
@@ -75,9 +81,12 @@ final class Exchange {
         this.threads = request.getComponents().getExecutor();
         this.headersOnly = request.getMethod().equals("HEAD");
         HttpFields headers = request.getHeaders();
+        String path = RequestHeads.targetOf(request).path();
+        // HAProxy checks with OPTIONS by default, and needs the status that GET has.
+        boolean checks = request.getMethod().equals("OPTIONS") && path.startsWith(PROBES);
         this.head = new Request(
-                headersOnly ? "GET" : request.getMethod(),
-                OpaquePaths.reveal(request.getHttpURI().getPath()),
+                headersOnly || checks ? "GET" : request.getMethod(),
+                path,
                 Map.of(),
                 name -> joined(headers.getValuesList(name)),
                 NO_BODY,
@@ -97,11 +106,11 @@ final class Exchange {
         return values.isEmpty() ? null : String.join(", ", values);
     }
 
-    void start(ConnectionLimit limit) {
+    void start() {
         // A request may wait for the cluster for longer than the idle timeout. Reads and writes still time out.
         request.addIdleTimeoutListener(timeout -> false);
         var unused = CompletableFuture.completedFuture(head)
-                .thenCompose(headers -> authorize(headers, limit))
+                .thenCompose(this::authorize)
                 .thenAcceptAsync(this::send, threads)
                 .exceptionally(thrown -> {
                     end(cause(thrown));
@@ -109,19 +118,19 @@ final class Exchange {
                 });
     }
 
-    private CompletableFuture<Response> authorize(Request headers, ConnectionLimit limit) {
+    private CompletableFuture<Response> authorize(Request headers) {
         bodyUnread = request.getLength() > 0 || headers.header("Transfer-Encoding") != null;
         Gate.Decision decision = exchanges.check(headers);
+        connections.markIdle(endPoint, decision.token() != null);
         if (decision.rejection() != null) {
             return CompletableFuture.completedFuture(decision.rejection());
         }
         if (decision.token() != null) {
             head = headers.withToken(decision.token());
-            limit.onAuthenticated(endPoint);
         }
         try {
-            String query = request.getHttpURI().getQuery();
-            head = query == null ? head : head.withQuery(OpaquePaths.reveal(query));
+            String query = RequestHeads.targetOf(request).query();
+            head = query == null ? head : head.withQuery(query);
             if (!isRead()) {
                 Inputs.requireNoHeaders(head, UNSUPPORTED_IN_WRITES, ". Send the whole request without it");
             }
@@ -132,21 +141,27 @@ final class Exchange {
     }
 
     private CompletableFuture<Response> answer(Request headers) {
-        if (exchanges.isOverloadedFor(headers.path())) {
+        boolean needsQuorum = exchanges.needsQuorum(headers.path());
+        boolean monitors = isRead() && !needsQuorum;
+        if (monitors && headers.path().startsWith(PROBES)) {
+            return exchanges.route(headers, threads);
+        }
+        RequestLimit.Kind kind = needsQuorum
+                ? RequestLimit.Kind.DATA
+                : monitors && headers.token() == null
+                        ? RequestLimit.Kind.ANONYMOUS_MONITORING
+                        : RequestLimit.Kind.MONITORING;
+        if (!exchanges.requestLimit.tryAcquire(kind)) {
             return refuse(503, "Too many requests are waiting at this node. Retry, or use another node");
         }
+        counted = kind;
+        if (!connections.markBusy(endPoint)) {
+            return CompletableFuture.failedFuture(new EofException("the connection has made room for another"));
+        }
         int max = exchanges.bodyBytesMax(headers.path());
-        return new BodyReader(
-                        request,
-                        progress,
-                        exchanges.bounds.upload(),
-                        max,
-                        bytes -> reserve(exchanges.requestBudget, bytes))
-                .read()
-                .thenCompose(body -> {
-                    bodyUnread = false;
-                    return exchanges.route(headers.with(body, waited), threads);
-                })
+        // Anyone may monitor, so a body must not make such a request wait, or take the memory of writes.
+        return (monitors ? CompletableFuture.completedFuture(NO_BODY) : readBody(max))
+                .thenCompose(body -> exchanges.route(headers.with(body, waited), threads))
                 .thenCompose(reply -> {
                     progress.hold(null);
                     return admit(reply);
@@ -159,6 +174,20 @@ final class Exchange {
                     return cause(thrown) instanceof NoMemoryException
                             ? refuse(503, NO_MEMORY)
                             : CompletableFuture.failedFuture(thrown);
+                });
+    }
+
+    private CompletableFuture<byte[]> readBody(int max) {
+        return new BodyReader(
+                        request,
+                        progress,
+                        exchanges.bounds.upload(),
+                        max,
+                        bytes -> reserve(exchanges.requestBudget, bytes))
+                .read()
+                .thenApply(body -> {
+                    bodyUnread = false;
+                    return body;
                 });
     }
 
@@ -245,7 +274,7 @@ final class Exchange {
         if (length != 0) {
             headers.put(HttpHeader.CONTENT_LENGTH, Math.max(0, length));
         }
-        if (bodyUnread || exchanges.isClosing()) {
+        if (bodyUnread || exchanges.isClosing() || connections.shouldYield(endPoint)) {
             headers.put(HttpHeader.CONNECTION, "close");
         }
         try {
@@ -261,6 +290,7 @@ final class Exchange {
     }
 
     private void sent() {
+        stopCounting();
         if (bodyUnread) {
             progress.start(DISCARD_TIME_MAX);
             discardAvailable();
@@ -305,6 +335,7 @@ final class Exchange {
         progress.stop();
         progress.hold(null);
         releaseBody();
+        stopCounting();
         exchanges.end(this);
         if (failure == null) {
             callback.succeeded();
@@ -317,6 +348,15 @@ final class Exchange {
         endPoint.close(failure);
         // Jetty logs any other exception as a warning.
         callback.failed(new EofException(failure));
+    }
+
+    private void stopCounting() {
+        RequestLimit.Kind kind = counted;
+        counted = null;
+        if (kind != null) {
+            connections.markIdle(endPoint, false);
+            exchanges.requestLimit.release(kind);
+        }
     }
 
     private void releaseBody() {

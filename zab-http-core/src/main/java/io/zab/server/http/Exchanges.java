@@ -29,6 +29,7 @@ final class Exchanges {
 
     final Bounds bounds;
     final Function<Key, String> settingNames;
+    final RequestLimit requestLimit;
     final ByteBudget requestBudget;
     private final ByteBudget smallResponseBudget;
     private final ByteBudget largeResponseBudget;
@@ -59,6 +60,7 @@ final class Exchanges {
                 threads.named("zab-http-work"));
         workers.allowCoreThreadTimeOut(true);
         this.bounds = bounds;
+        this.requestLimit = new RequestLimit(bounds);
         this.requestBudget = new ByteBudget(bounds.budgetBytes());
         this.smallResponseBudget = new ByteBudget(bounds.budgetBytes());
         this.largeResponseBudget = new ByteBudget(bounds.budgetBytes());
@@ -100,18 +102,17 @@ final class Exchanges {
             Callback callback,
             ConnectionLimit limit) {
         lastRequestNanos = System.nanoTime();
-        Exchange exchange = new Exchange(this, request, response, callback);
+        Exchange exchange = new Exchange(this, request, response, callback, limit);
         inFlight.add(exchange);
-        exchange.start(limit);
+        exchange.start();
     }
 
     void end(Exchange exchange) {
         inFlight.remove(exchange);
     }
 
-    /** Returns whether to reject a request so that connections remain for the routes that need no quorum. */
-    boolean isOverloadedFor(String path) {
-        return inFlight.size() > bounds.waitingRequests() && routes.needsQuorum(path);
+    boolean needsQuorum(String path) {
+        return routes.needsQuorum(path);
     }
 
     Gate.Decision check(Request request) {

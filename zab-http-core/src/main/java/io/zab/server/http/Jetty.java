@@ -10,6 +10,7 @@ import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.Handler;
@@ -34,7 +35,7 @@ final class Jetty {
 
     private static final int THREADS_MAX = 16;
     private static final long STOP_MILLIS = 10_000;
-    private static final int BACKLOG = 1_024;
+    private static final int BACKLOG = 4_096;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
     private static final int SEND_BUFFER_BYTES = 256 * 1024;
 
@@ -49,8 +50,10 @@ final class Jetty {
             @Nullable Supplier<SSLContext> https,
             PortThreads threads) {
         HttpServer.avoidMBeanServer();
-        server = new Server(pool(threads), new ScheduledExecutorScheduler(exchanges.timer), null);
-        connector = new ServerConnector(server, 1, 1, protocols(https));
+        QueuedThreadPool pool = pool(threads);
+        server = new Server(pool, new ScheduledExecutorScheduler(exchanges.timer), null);
+        ConnectionLimit limit = new ConnectionLimit(bounds, () -> pool.getQueueSize() > THREADS_MAX);
+        connector = limitedConnector(server, protocols(https), limit);
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
         connector.setAcceptQueueSize(BACKLOG);
@@ -59,8 +62,6 @@ final class Jetty {
         connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
         server.addConnector(connector);
 
-        ConnectionLimit limit = new ConnectionLimit(connector, bounds);
-        server.addBean(limit);
         server.setErrorHandler(Jetty::sendError);
         server.setHandler(new Handler.Abstract() {
             @Override
@@ -71,9 +72,33 @@ final class Jetty {
         });
     }
 
+    /** Jetty's own limit only stops accepting, and logs each time that it does. */
+    private static ServerConnector limitedConnector(
+            Server server, ConnectionFactory[] protocols, ConnectionLimit limit) {
+        ServerConnector connector = new ServerConnector(server, 1, 1, protocols) {
+            @Override
+            public void accept(int acceptor) throws IOException {
+                try {
+                    limit.makeRoom();
+                } catch (InterruptedException stopping) {
+                    return; // Jetty interrupts its acceptor to stop it, and the caller checks for that.
+                }
+                super.accept(acceptor);
+            }
+
+            @Override
+            protected void onEndPointOpened(EndPoint socket) {
+                super.onEndPointOpened(socket);
+                limit.onOpened(socket);
+            }
+        };
+        connector.getSelectorManager().addEventListener(limit);
+        return connector;
+    }
+
     /** Detecting TLS lets the server explain the mistake to a client that uses plain HTTP. */
     private static ConnectionFactory[] protocols(@Nullable Supplier<SSLContext> https) {
-        OpaquePaths http = new OpaquePaths(configuration());
+        RequestHeads http = new RequestHeads(configuration());
         if (https == null) {
             return new ConnectionFactory[] {http};
         }

@@ -80,7 +80,7 @@ public final class Request {
      * Returns a copy with the parameters of a query, which is decoded as a form. In a read, the last of a repeated name
      * wins.
      *
-     * @throws IllegalArgumentException if the query is malformed, or a write repeats a name
+     * @throws IllegalArgumentException if the query is malformed or has too many names, or a write repeats a name
      */
     Request withQuery(String encoded) {
         // Jetty has replaced raw bytes that are not UTF-8, so two keys could look alike.
@@ -92,6 +92,9 @@ public final class Request {
             UrlEncoded.decodeUtf8To(encoded, 0, encoded.length(), form::add, false, false, false);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("The query is not percent-encoded UTF-8: " + encoded, e);
+        }
+        if (form.size() > Bounds.PARAMETERS) {
+            throw new IllegalArgumentException("A query may have at most " + Bounds.PARAMETERS + " parameters");
         }
         Map<String, String> parameters = new LinkedHashMap<>();
         form.forEach((name, values) -> {
@@ -150,7 +153,7 @@ public final class Request {
         return client.loopback;
     }
 
-    /** Returns the method. A {@code HEAD} request appears as {@code GET}; the server omits the response's body. */
+    /** Returns the method. A {@code HEAD} request appears as {@code GET}, and so does a probe's {@code OPTIONS}. */
     public String method() {
         return method;
     }

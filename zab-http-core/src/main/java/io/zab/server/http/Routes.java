@@ -36,7 +36,7 @@ public interface Routes {
     }
 
     /**
-     * Returns whether a request for a path may wait for the cluster. An overloaded server rejects only such requests,
+     * Returns whether a request for a path may wait for the cluster. An overloaded server rejects such requests first,
      * so that monitoring still works. Routes return true for a path that is not theirs.
      */
     default boolean needsQuorum(String path) {

@@ -35,7 +35,29 @@ class ApplicationProbesTest {
     }
 
     private List<Integer> probes() {
-        return PROBES.stream().map(path -> app.ask("GET " + path).status()).toList();
+        return probes("GET");
+    }
+
+    private List<Integer> probes(String method) {
+        return PROBES.stream()
+                .map(path -> app.ask(method + " " + path).status())
+                .toList();
+    }
+
+    @Test
+    void optionsGetsTheStatusOfEachCheckAndOpensNoOtherRoute() throws Exception {
+        app.withVoters(3).withTokens().start();
+
+        assertThat(probes("OPTIONS")).containsExactly(200, 503, 503);
+        try (RawClient balancer = new RawClient(app.port)) {
+            assertThat(balancer.write("OPTIONS /health/started HTTP/1.0\r\n\r\n")
+                            .read()
+                            .status())
+                    .isEqualTo(200);
+        }
+        for (String path : List.of("/", "*", "/metrics", "/status", "/health/../status")) {
+            assertThat(app.ask("OPTIONS " + path).status()).as(path).isEqualTo(401);
+        }
     }
 
     @Test
@@ -48,6 +70,7 @@ class ApplicationProbesTest {
 
         app.await("/health/live", 200);
         assertThat(probes()).containsExactly(200, 503, 503);
+        assertThat(probes("OPTIONS")).containsExactly(200, 503, 503);
         assertThat(app.ask("GET /health/started").status()).isEqualTo(503);
         Reply write = app.ask("PUT /config/keys/a", OPERATOR);
         assertThat(write.status()).isEqualTo(503);

@@ -1,11 +1,13 @@
 package io.zab.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import io.zab.server.ChildJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,10 +17,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the example's {@code node} in a small heap, against clients that are many, slow or gone. */
 @Tag("long")
@@ -41,7 +49,7 @@ class HttpPressureTest {
             peerPort = peer.getLocalPort();
         }
         List<String> arguments = new ArrayList<>(List.of("node", "--id=1", "--until-stdin-closes", "--http=" + port));
-        arguments.addAll(List.of("--cluster=1=127.0.0.1:" + peerPort, "--data=" + directory.resolve("data")));
+        arguments.addAll(List.of("--peers=1=127.0.0.1:" + peerPort, "--data=" + directory.resolve("data")));
         node = new ChildJvm(
                 // G1 needs more memory for large arrays than the other collectors.
                 List.of("-Xmx" + heap, "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"),
@@ -175,6 +183,36 @@ class HttpPressureTest {
         for (RawClient client : clients) {
             assertThat(client.ask("GET /kv/started?local=true").status()).isEqualTo(200);
         }
+    }
+
+    static Stream<Named<String>> unfinishedRequests() {
+        String head = " HTTP/1.1\r\nHost: localhost\r\n";
+        String parameters =
+                IntStream.range(0, 4_000).mapToObj(i -> Integer.toString(i, 36)).collect(Collectors.joining("&"));
+        return Stream.of(
+                named("short lines", "GET /" + head + "a:b\r\n".repeat(3_200)),
+                named("a long line", "GET /" + head + "a:" + "b".repeat(16_000)),
+                named("a path of percent signs", "GET /\u00c4\u0080" + "%".repeat(16_000) + head),
+                named("parameters", "GET /kv/a?" + parameters + head + "Content-Length: 9\r\n\r\n"),
+                named(
+                        "trailers",
+                        "PUT /kv/a" + head + "Transfer-Encoding: chunked\r\n\r\n0\r\n" + "a:b\r\n".repeat(3_200)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unfinishedRequests")
+    void probesAnswerBesideMoreUnfinishedRequestsThanConnections(String request) throws IOException {
+        start("128m");
+
+        for (int i = 0; i < 800; i++) {
+            try {
+                connect().write(request);
+            } catch (SocketException closed) {
+                // The port has already refused it.
+            }
+        }
+
+        assertThat(connect().ask("GET /health/live").status()).isEqualTo(200);
     }
 
     @Test
