@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and the lists in
-# compatibility/names, and adds data written by that release to compatibility/{data,database,recipes,sqlite,zookeeper}. Existing
-# data fixtures are never rewritten.
+# compatibility/names, and adds data written by that release to compatibility/{data,database,embedded,recipes,sqlite,zookeeper}.
+# Existing data fixtures are never rewritten.
 #
 #   compatibility/update-baseline.sh VERSION COMMIT
 set -euo pipefail
@@ -48,6 +48,7 @@ run_on_release() {
 }
 javac -J-XX:TieredStopAtLevel=1 -cp "$libraries" -d "$work/classes" \
   zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
+  zab-embedded/src/test/java/io/zab/embedded/compatibility/EmbeddedFixture{,Writer}.java \
   zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version*Fixture}.java \
   zab-sqlite/src/test/java/io/zab/sqlite/compatibility/SqliteFixture{,Writer}.java \
   zab-zookeeper/src/test/java/io/zab/zookeeper/compatibility/{ZkFixtureWriter,ZkFixture}.java \
@@ -71,6 +72,7 @@ add_fixtures() {
 add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop recycled-segments \
   stateless-observer suspended-node
 add_fixtures database io.zab.examples.compatibility.DatabaseFixtureWriter unclean-stop
+add_fixtures embedded io.zab.embedded.compatibility.EmbeddedFixtureWriter scheduled-backup
 add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
 add_fixtures sqlite io.zab.sqlite.compatibility.SqliteFixtureWriter log-tail scripts
 add_fixtures zookeeper io.zab.zookeeper.compatibility.ZkFixtureWriter snapshot log backup tree-file

@@ -9,6 +9,7 @@ import io.zab.Backups;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.process.queue.Traced;
+import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
@@ -99,6 +100,9 @@ class RecipeDataCompatibilityTest {
             }
             if (Files.exists(root.resolve(Version6Fixture.LEASE))) {
                 assertVersion6StateIsKept(zab);
+            }
+            if (Files.exists(root.resolve(Version8Fixture.STATE))) {
+                assertVersion8StateIsKept(cluster);
             }
 
             cluster.node(1).admin().finishUpgrade(DEADLINE).join();
@@ -240,6 +244,19 @@ class RecipeDataCompatibilityTest {
                     Version6Fixture.traced(zab).take(LONG, DEADLINE).join().orElseThrow();
             assertThat(message.trace()).isEqualTo(trace);
         }
+    }
+
+    private void assertVersion8StateIsKept(TestCluster<Coordination> cluster) throws IOException {
+        for (int id : cluster.ids()) {
+            assertThat(Version8Fixture.describe(cluster.get(id)))
+                    .as("state of node %d", id)
+                    .containsExactlyElementsOf(Files.readAllLines(root.resolve(Version8Fixture.STATE)));
+        }
+        FencedLock lock = cluster.get(1).lock(Version8Fixture.LINGERING);
+        assertThat(lock.tryAcquire(Duration.ZERO).join()).isEmpty();
+        assertThat(lock.forceRelease(lock.holders().join().getFirst().token()).join())
+                .isTrue();
+        assertThat(lock.tryAcquire(DEADLINE).join()).isPresent();
     }
 
     private static String take(WorkQueue<String> queue) {
