@@ -20,12 +20,27 @@ class AddressesTest {
                 "a:1;[::1]:2\r",
                 "\uFEFFa:1\r\n[::1]:2\r\n",
                 "\"a:1\u00A0[::1]:2\"",
-                "HTTP://a:1/,http://user@[::1]:2/status?x=1"
+                "HTTP://a:1/,http://user@[::1]:2?x=1",
+                "a:1/#locks,[::1]:2#queue/a%20b%20c"
             })
     void serverListAcceptsCommonForms(String text) {
         assertThat(Addresses.servers(List.of(text), "http"))
                 .map(URI::toString)
                 .containsExactly("http://a:1", "http://[::1]:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            http://a/staging/ | http://a/staging
+            a:1/zab/eu_1=x/#locks | http://a:1/zab/eu_1=x
+            https://user@[::1]:2/a@b?x=/y | https://[::1]:2/a@b
+            8081/staging | http://127.0.0.1:8081/staging
+            :8081/ | http://127.0.0.1:8081
+            a/caf%C3%A9%2Fb | http://a/caf%C3%A9%2Fb
+            a/caf\u00E9 | http://a/caf%C3%A9
+            """)
+    void serverKeepsItsPathWithoutAFinalSlash(String text, String url) {
+        assertThat(Addresses.servers(List.of(text), "http")).map(URI::toString).containsExactly(url);
     }
 
     @Test
@@ -57,6 +72,10 @@ class AddressesTest {
                 "ftp://a:1|http:// or https://",
                 "https://secret@a:x?secret|\"https://a:x\"",
                 "${HOST}:1|unexpanded variable",
+                "a:1/$STAGE/|unexpanded variable",
+                "a:1/%STAGE%/|unexpanded variable",
+                "a:1/100%|invalid path",
+                "a:1/b\\c|invalid path",
                 "1=a:7401|--peers",
                 "::1:8081|more than one colon",
                 "my_node:1|underscore",
@@ -87,6 +106,7 @@ class AddressesTest {
                 "localhost|no port",
                 "https://localhost:1|--http-cert",
                 "[::1]|no port",
+                "http://localhost:1/staging|has a path",
                 "65536|from 0 to 65535",
                 "$PORT|unexpanded variable"
             })

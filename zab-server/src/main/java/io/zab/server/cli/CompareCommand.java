@@ -2,7 +2,6 @@ package io.zab.server.cli;
 
 import io.zab.server.admin.ReplicasRoute;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import picocli.CommandLine;
@@ -32,9 +31,6 @@ class CompareCommand extends ClientCommand {
     final Answer post(String target, String prefix, String field) throws InterruptedException {
         Answer answer = write((client, server, timeout) ->
                 client.send(server, "POST", target + "timeout=" + timeout.toMillis(), new byte[0], timeout));
-        if (answer.status() == 404) {
-            throw new CommandFailed(ExitStatus.FAILED, "The node runs a version without this command. Upgrade it");
-        }
         Object summary = expect(answer).json().get(field);
         terminal.out().println(json ? answer.text().trim() : Terminal.escapeControls(prefix + summary));
         return answer;

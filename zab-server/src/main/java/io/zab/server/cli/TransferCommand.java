@@ -2,7 +2,6 @@ package io.zab.server.cli;
 
 import io.zab.server.admin.LeaderRoute;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.util.Objects;
@@ -34,9 +33,6 @@ final class TransferCommand extends LeaderCommand {
                 "The leadership was not transferred: only the leader can transfer it (a service without the operator's"
                         + " port calls ZabNode.transferLeadership)",
                 "The members command shows the leader");
-        if (answer.status() == 404) {
-            throw new CommandFailed(ExitStatus.FAILED, "The node runs a version without this command. Upgrade it");
-        }
         Object leader = expect(answer).json().get("leader");
         Object previous = answer.json().get("previousLeader");
         if (json) {

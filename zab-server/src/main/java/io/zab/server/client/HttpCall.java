@@ -27,12 +27,14 @@ final class HttpCall implements Response.Listener {
     /** How much longer than the request's timeout to wait for the node's response. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
+    private final String prefix;
     private final @Nullable OutputStream download;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private volatile boolean begun;
 
-    private HttpCall(@Nullable OutputStream download) {
+    private HttpCall(String prefix, @Nullable OutputStream download) {
+        this.prefix = prefix;
         this.download = download;
     }
 
@@ -45,7 +47,7 @@ final class HttpCall implements Response.Listener {
      */
     static Answer send(URI server, Request request, Duration timeout, @Nullable OutputStream download)
             throws IOException, InterruptedException {
-        HttpCall call = new HttpCall(download);
+        HttpCall call = new HttpCall(NodeClient.prefix(server), download);
         request.idleTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .timeout(timeout.multipliedBy(2).plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .onRequestBegin(sent -> call.begun = true)
@@ -98,7 +100,8 @@ final class HttpCall implements Response.Listener {
         Response response = result.getResponse();
         String etag = response.getHeaders().get(HttpHeader.ETAG);
         answer.complete(new Answer(
-                result.getRequest().getPath(),
+                prefix,
+                result.getRequest().getPath().substring(prefix.length()),
                 response.getStatus(),
                 etag == null ? null : etag.replace("\"", ""),
                 body.toByteArray()));

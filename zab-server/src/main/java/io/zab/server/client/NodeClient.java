@@ -22,7 +22,10 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.http.HttpHeader;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP client for the store, usable with any number of nodes. It never repeats a request. Thread-safe. */
+/**
+ * An HTTP client for the store, usable with any number of nodes. The path of a server's URL is a prefix of every request.
+ * It never repeats a request. Thread-safe.
+ */
 public final class NodeClient {
     private static final byte[] NO_BODY = {};
 
@@ -58,12 +61,18 @@ public final class NodeClient {
     /**
      * An HTTP response.
      *
-     * @param path the path of the request
+     * @param prefix the path of the server's URL, without a final slash
+     * @param path the rest of the request's path
      * @param status the status code
      * @param etag the {@code ETag} header without quotes, or null
      * @param body the raw body
      */
-    public record Answer(String path, int status, @Nullable String etag, byte[] body) {
+    public record Answer(
+            String prefix,
+            String path,
+            int status,
+            @Nullable String etag,
+            byte[] body) {
         /** Returns whether another program than a node has answered. It knows only the routes that the commands use. */
         public boolean isForeign() {
             return Replies.isForeign(this);
@@ -94,7 +103,13 @@ public final class NodeClient {
         /** Returns the node's error message, or the status code if there is none. */
         public String error() {
             Object error = json().get("error");
-            return error == null ? "status " + status : error.toString();
+            if (error == null) {
+                return "status " + status;
+            }
+            return !prefix.isEmpty() && error.toString().startsWith("Unknown path " + prefix + path)
+                    ? "The node serves nothing below " + prefix + ". Remove that path from --server, or let the proxy"
+                            + " remove it from each request"
+                    : error.toString();
         }
 
         /** Returns whether the node guarantees that the write was not applied and never will be. */
@@ -197,6 +212,10 @@ public final class NodeClient {
         }
     }
 
+    static String prefix(URI server) {
+        return server.getRawPath().replaceFirst("/+$", "");
+    }
+
     private static String path(String key, Duration timeout) {
         return "/kv/" + Keys.encode(key) + "?timeout=" + timeout.toMillis();
     }
@@ -210,7 +229,8 @@ public final class NodeClient {
 
     private Request request(URI server, String method, String path, byte[] body) {
         ClientConnections pool = "https".equals(server.getScheme()) ? secure() : ClientConnections.plain();
-        Request request = pool.newRequest(method, server.resolve(path));
+        Request request = pool.newRequest(
+                method, URI.create(server.getScheme() + "://" + server.getRawAuthority() + prefix(server) + path));
         if (token != null) {
             request.headers(fields -> fields.put(HttpHeader.AUTHORIZATION, "Bearer " + token));
         }
