@@ -18,6 +18,9 @@ simulate=(java -Xmx2g -XX:+UseParallelGC -Dslf4j.provider=org.slf4j.helpers.NOP_
 operations=(java -Xmx3g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "zab-server/target/test-classes:$jar" io.zab.server.threads.OperatedRuns)
 current=
 began=0
+# The exit status of a stage or script that lacks its tools.
+skipped=77
+skipped_stages=
 
 end_stage() {
   if [[ -n $current ]]; then
@@ -31,6 +34,12 @@ stage() {
   current=$1
   began=$SECONDS
   printf 'ci: [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
+}
+
+# skip REASON: ends the stage or script without a verdict.
+skip() {
+  echo "$1"
+  exit "$skipped"
 }
 
 maven() {
@@ -64,6 +73,14 @@ print_logs_of_failed_tests() {
 
 # summarize STATUS
 summarize() {
+  local verdict=passed
+  if (($1 == skipped)); then
+    verdict=SKIPPED
+  elif (($1 != 0)); then
+    verdict="FAILED: $current"
+  elif [[ -n $skipped_stages ]]; then
+    verdict="no failure, but SKIPPED: $skipped_stages"
+  fi
   if [[ -s $logs/maven ]]; then
     print_logs_of_failed_tests
     echo "ci: the ten slowest test classes:"
@@ -72,7 +89,7 @@ summarize() {
   fi
   echo "ci: the stages:"
   cat "$logs/stages" 2>/dev/null || true
-  printf 'ci: [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$( (($1 == 0)) && echo passed || echo "FAILED: $current")"
+  printf 'ci: [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$verdict"
   rm -rf "$logs"
 }
 
@@ -97,6 +114,22 @@ install_packages() {
   fi
   "${apt[@]}" update
   "${apt[@]}" install -y --no-install-recommends "$@"
+}
+
+# Exports WINDOWS_JDK_HOME, by default as conda-forge's JDK. It skips the stage without a Windows JDK 25, or without Wine.
+require_windows() {
+  local missing="no Windows JDK 25 is at hand" version
+  if [[ -z ${WINDOWS_JDK_HOME-} ]]; then
+    command -v micromamba || skip "$missing: set WINDOWS_JDK_HOME, or install micromamba"
+    CONDA_OVERRIDE_WIN=10 micromamba create -y -p "$logs/jdk" -c conda-forge --platform win-64 --no-deps openjdk=25 ||
+      skip "$missing: micromamba could not install conda-forge's, so set WINDOWS_JDK_HOME"
+    WINDOWS_JDK_HOME=$logs/jdk/Library/lib/jvm
+  fi
+  [[ -f $WINDOWS_JDK_HOME/bin/java.exe ]] || skip "$missing: $WINDOWS_JDK_HOME has no bin/java.exe"
+  version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$WINDOWS_JDK_HOME/release") || true
+  ((${version:-0} >= 25)) || skip "$missing: the version of $WINDOWS_JDK_HOME is ${version:-unknown}"
+  command -v wine || skip "install wine"
+  export WINDOWS_JDK_HOME
 }
 
 # Installs the programs that the tests need, and warns if the upgrade tests cannot run.

@@ -4,19 +4,12 @@ limit=${CI_STAGE_SECONDS:-1800}
 reports=$PWD/target/ci
 names=()
 declare -A descriptions commands
-skipped=77
 
 # define NAME DESCRIPTION COMMAND [ARGUMENT ...]
 define() {
   names+=("$1")
   descriptions[$1]=$2
   commands[$1]=$(printf '%q ' "${@:3}")
-}
-
-# skip REASON: ends the stage without a verdict.
-skip() {
-  echo "$1"
-  exit "$skipped"
 }
 
 list_stages() {
@@ -39,6 +32,7 @@ run_stage() {
     result=passed note=
   elif ((status == skipped)); then
     result=SKIPPED note=": $(tail -n 1 "$log")"
+    skipped_stages+="${skipped_stages:+ }$1"
   else
     ((SECONDS - start >= limit)) && result='TIMED OUT' || result=FAILED
     note=": see $log"
