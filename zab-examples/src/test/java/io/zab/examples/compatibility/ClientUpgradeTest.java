@@ -27,7 +27,8 @@ import org.junit.jupiter.api.condition.OS;
 
 /**
  * Upgrades three servers while a current client, and a client and an observer of their release, stay connected. So each
- * works with old servers, with a mixed cluster, and with current servers.
+ * works with old servers, with a mixed cluster, and with current servers. Each keeps one lock throughout, and contends for
+ * another during every restart. Then the observer is upgraded, and the recipes' new version becomes active.
  */
 @Tag("long")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -42,6 +43,8 @@ class ClientUpgradeTest extends ProcessUpgrade {
     private final Set<String> idsOfKeyedOffer = new HashSet<>();
     private List<Integer> ports;
     private Path runs;
+    private Path turns;
+    private int probes;
 
     @AfterEach
     void killClients() throws InterruptedException {
@@ -56,16 +59,85 @@ class ClientUpgradeTest extends ProcessUpgrade {
         ports = FreePorts.find(3 * IDS.size());
         Files.writeString(directory.resolve("tokens"), TOKEN + " client ns=* app=*");
         runs = Files.createFile(directory.resolve("runs"));
+        turns = Files.createFile(directory.resolve("turns"));
         start(BaselineRelease.exampleJar());
         String servers = IDS.stream().map(this::clientPort).collect(Collectors.joining(","));
         String[] client = {"zab.servers=" + servers, "zab.token=" + TOKEN};
         startService("old", release, client);
         startService("new", CURRENT, client);
-        startService("observer", release, "zab.cluster=example", "zab.peers=" + peers(), "zab.observer=true");
+        String[] observer = {"zab.cluster=example", "zab.peers=" + peers(), "zab.observer=true"};
+        startService("observer", release, observer);
 
         upgrade();
+        awaitForcedHoldLingers(false);
+
+        clients.get("observer").stop();
+        startService("observer", CURRENT, observer);
+        roundOnEachNode();
+        underLoad(() -> {
+            await(
+                    "the end of the upgrade",
+                    () -> new CommandRun("finish-upgrade", "--server", "" + api(1)).status() == 0);
+            awaitForcedHoldLingers(true);
+        });
+        roundOnEachNode();
+        verifyStep();
+        assertEqualState();
 
         EmbeddedUpgradeTest.assertNoOccurrenceStartedTwice(runs);
+        assertNoTurnsOverlapped();
+    }
+
+    /** Only version 9 of the recipes lets such a hold linger. */
+    private void awaitForcedHoldLingers(boolean expected) throws Exception {
+        for (String client : clients.keySet()) {
+            await(
+                    "lingers=" + expected + " on the " + client + " service",
+                    () -> ask(clients.get(client), "lingers", "probe-" + probes++)
+                            .equals("" + expected));
+        }
+    }
+
+    @Override
+    void restart(int id, String classPath, boolean missWrites) throws Exception {
+        underLoad(() -> super.restart(id, classPath, missWrites));
+    }
+
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    /** Runs a step while the services contend for a lock. Each must get turns before and after it. */
+    private void underLoad(Step step) throws Exception {
+        for (String client : clients.keySet()) {
+            assertThat(confirms(client, "start-load", turns.toString())).isTrue();
+        }
+        awaitTurnOfEachService();
+        step.run();
+        awaitTurnOfEachService();
+        for (String client : clients.keySet()) {
+            assertThat(confirms(client, "stop-load", "")).isTrue();
+        }
+    }
+
+    private void awaitTurnOfEachService() throws Exception {
+        int before = Files.readString(turns).length();
+        for (String client : clients.keySet()) {
+            await(
+                    "a turn of the " + client + " service",
+                    () -> Files.readString(turns).indexOf(client + " end", before) >= 0);
+        }
+    }
+
+    private void assertNoTurnsOverlapped() throws IOException {
+        List<String> events = Files.readAllLines(turns);
+        long lastToken = 0;
+        for (int i = 0; i < events.size(); i += 2) {
+            assertThat(events.get(i + 1)).isEqualTo(events.get(i).replace(" begin", " end"));
+            long token = Long.parseLong(events.get(i).split(" ")[0]);
+            assertThat(token).as("the token after %d", lastToken).isGreaterThan(lastToken);
+            lastToken = token;
+        }
     }
 
     private void startService(String name, String classPath, String... settings) throws IOException {
@@ -128,7 +200,8 @@ class ClientUpgradeTest extends ProcessUpgrade {
             String other = client.equals("old") ? "new" : "old";
             assertThat(ask(clients.get(other), "free", client)).isEqualTo("false");
 
-            String step = "" + watched.size();
+            // A restarted service gets the watched keys in their order.
+            String step = "" + (100 + watched.size());
             watched.add("steps/" + step);
             await("a write of the " + other + " client", () -> confirms(other, "publish", step));
             String expected = "holds true, setting " + step + ", watched " + watched;

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * The application of {@link EmbeddedUpgradeTest} and {@link ClientUpgradeTest}. It also runs on the last release.
  *
  * <p>Its arguments are a file to which it appends each run of its job, and its settings as {@code key=value}. With
- * {@code name} it also uses {@link Subscriptions}, and with {@code diverging=true} a state machine that diverges on
+ * {@code name} it also uses {@link Subscriptions} and a {@link Contender}, and with {@code diverging=true} a state machine that diverges on
  * request. It answers each line of its input with one line.
  */
 final class EmbeddedNode {
@@ -74,6 +74,7 @@ final class EmbeddedNode {
                 : Zab.start(settings)) {
             String name = settings.getProperty("name", settings.getProperty("zab.id"));
             Subscriptions subscriptions = settings.containsKey("name") ? new Subscriptions(zab, name) : null;
+            Contender contender = new Contender(zab, name);
             zab.job("tick", Schedule.every(Duration.ofMillis(200)))
                     .run(run -> Files.writeString(
                             runs,
@@ -102,6 +103,8 @@ final class EmbeddedNode {
                             switch (words[0]) {
                                 case "publish" -> subscriptions.publish(words[1]);
                                 case "subscriptions" -> subscriptions.describe();
+                                case "start-load" -> contender.start(Path.of(words[1]));
+                                case "stop-load" -> contender.stop();
                                 default -> answer(zab, words[0], words[1]);
                             });
                 } catch (CompletionException e) {
@@ -128,6 +131,7 @@ final class EmbeddedNode {
                 yield round(zab, argument);
             }
             case "free" -> zab.lock(argument).tryAcquire(Duration.ZERO).join().isPresent();
+            case "lingers" -> lingersAfterAForcedRelease(zab, argument);
             case "own-job" -> {
                 CompletableFuture<Boolean> ran = new CompletableFuture<>();
                 JobRunner runner = zab.job(argument, Schedule.every(SHORT)).run(run -> ran.complete(true));
@@ -197,16 +201,10 @@ final class EmbeddedNode {
         zab.lock(name).forceRelease(hold.token()).join();
 
         // An HTTP client's marker outlives its hold. The lock passes on at once only before version 8.
-        Hold lent = zab.lock(name + "-http").acquire().join();
-        zab.config()
-                .txn()
-                .ifHeld(lent)
-                .put(".locks/" + name + "-http", "500".getBytes(UTF_8))
-                .commit()
-                .join();
-        lent.release().join();
+        holdWithMarker(zab, name + "-http", "500").release().join();
         zab.lock(name + "-http").acquire().join().release().join();
         zab.config().delete(".locks/" + name + "-http").join();
+        lingersAfterAForcedRelease(zab, name + "-forced");
 
         zab.queue("failing", Codec.strings()).offer(name).join();
         zab.queue("failing", Codec.strings(), QueueOptions.defaults().maxAttempts(1))
@@ -220,6 +218,29 @@ final class EmbeddedNode {
                 .join();
         return mails.offer("once", OfferOptions.defaults().key("once").keyRetention(LONG))
                 .join();
+    }
+
+    /** Returns true from version 9 of the recipes, and leaves the lock free. */
+    private static boolean lingersAfterAForcedRelease(Zab zab, String name) {
+        Hold hold = holdWithMarker(zab, name, "999999");
+        var unused = hold.lost().thenRun(hold::close);
+        zab.lock(name).forceRelease(hold.token()).join();
+        boolean lingers = !zab.lock(name).holders().join().isEmpty();
+        zab.lock(name).forceRelease(hold.token()).join();
+        zab.lock(name).acquire().orTimeout(1, TimeUnit.MINUTES).join().release().join();
+        return lingers;
+    }
+
+    /** Takes a lock as the lock routes do for an HTTP client. */
+    private static Hold holdWithMarker(Zab zab, String name, String ttlMillis) {
+        Hold hold = zab.lock(name).acquire().join();
+        zab.config()
+                .txn()
+                .ifHeld(hold)
+                .put(".locks/" + name, ttlMillis.getBytes(UTF_8))
+                .commit()
+                .join();
+        return hold;
     }
 
     private static void version3Round(Zab zab, String name) {
