@@ -65,7 +65,8 @@ public class OutcomesTest {
             assertThat(failure(node.propose(bytes("x"), Duration.ofMillis(50))))
                     .isInstanceOf(DeadlinePassedException.class)
                     .hasMessageContaining("deadline of 50 ms")
-                    .hasMessageContaining("peer 1 of cluster \"lonely\" (LOOKING, epoch 0")
+                    .hasMessageContaining("peer 1 of cluster \"lonely\" (LOOKING")
+                    .hasMessageNotContaining("epoch 0")
                     .hasMessageContaining("Phase: queued")
                     .hasMessageContaining("Retrying is safe");
             assertThat(node.status().outstandingRequests()).isZero();

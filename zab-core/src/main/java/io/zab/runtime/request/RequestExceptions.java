@@ -171,7 +171,7 @@ public final class RequestExceptions {
     }
 
     private String position(PeerStatus then) {
-        return nodeLabel() + " (" + then.role() + ", epoch " + then.epoch()
+        return nodeLabel() + " (" + then.role() + (then.epoch() == 0 ? "" : ", epoch " + then.epoch())
                 + (then.leader() == null ? "" : ", leader " + then.leader())
                 + (then.notReadyReason() == null ? "" : ", " + then.notReadyReason()) + ")";
     }

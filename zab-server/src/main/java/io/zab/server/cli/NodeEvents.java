@@ -99,8 +99,10 @@ final class NodeEvents implements NodeListener {
 
     private static String toText(int node, RoleChange change) {
         String leader = change.to() == Role.FOLLOWING ? " node " + change.leader() : "";
+        // A role has no epoch until a quorum has accepted one.
+        String epoch = change.epoch() == 0 ? "" : ", epoch " + change.epoch();
         return CLOCK.format(change.at()) + " node " + node + ": " + change.from() + " -> " + change.to() + leader
-                + ", epoch " + change.epoch() + ", last " + change.last() + ", " + change.reason()
+                + epoch + ", last " + change.last() + ", " + change.reason()
                 + (change.detail().isEmpty() ? "" : ": " + change.detail());
     }
 

@@ -2,11 +2,14 @@ package io.zab.server.cli;
 
 import io.zab.Backups;
 import io.zab.Zxid;
+import io.zab.runtime.mount.SnapshotMounts;
 import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
+import io.zab.zookeeper.ZkServer;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -60,7 +63,7 @@ final class RestoreCommand extends Command {
     }
 
     @Override
-    protected int run() {
+    protected int run() throws IOException {
         nonEmpty("--from", from);
         nonEmpty("--data", data);
         inRange("--epoch-above", epochAbove, 0, Long.MAX_VALUE);
@@ -80,7 +83,7 @@ final class RestoreCommand extends Command {
         }
     }
 
-    private void print(Zxid zxid, long epoch) {
+    private void print(Zxid zxid, long epoch) throws IOException {
         String loss = Backups.describeLoss(zxid);
         if (json) {
             terminal.out()
@@ -109,10 +112,15 @@ final class RestoreCommand extends Command {
                                 + "1. On every node, set zab.cluster=%1$s and zab.join-only=true, remove zab.cluster-id,"
                                 + " and list all planned voters in zab.peers.%n"
                                 + "2. Start node %2$s on this directory and the others on empty ones, with zab start or as your service.%n"
-                                + "3. Make the others voters: run zab members --add with their ids, or use Actuator or ClusterAdmin. With zab.follow-peers, that happens by itself.%n"
-                                + "For ZooKeeper's data, this directory must be the folder zab of dataDir. Instead of these steps, start"
-                                + " every server with zab zookeeper serve zoo.cfg --name %1$s, or set ZAB_CLUSTER=%1$s in"
-                                + " zookeeper-env.sh for zkServer.sh. That adds the voters of server.N by itself.%n",
+                                + "3. Make the others voters: run zab members --add with their ids, or use Actuator or ClusterAdmin. With zab.follow-peers, that happens by itself.%n",
                         name, id);
+        if (SnapshotMounts.contains(from, ZkServer.builder().build().mount().id())) {
+            terminal.out()
+                    .printf(
+                            "For ZooKeeper's data, this directory must be the folder zab of dataDir. Instead of these steps, start"
+                                    + " every server with zab zookeeper serve zoo.cfg --name %1$s, or set ZAB_CLUSTER=%1$s in"
+                                    + " zookeeper-env.sh for zkServer.sh. That adds the voters of server.N by itself.%n",
+                            name);
+        }
     }
 }

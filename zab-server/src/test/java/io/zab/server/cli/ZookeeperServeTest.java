@@ -92,7 +92,9 @@ class ZookeeperServeTest {
         Object zxid = JsonReader.parseObject(
                         shell.run(0, "check-backup --json --from saved").out())
                 .get("zxid");
-        shell.run(0, "restore --from saved --data s1/zab --name zookeeper --id 1 --accept-loss-after " + zxid);
+        var restore =
+                shell.run(0, "restore --from saved --data s1/zab --name zookeeper --id 1 --accept-loss-after " + zxid);
+        assertThat(restore.out()).contains("zab zookeeper serve zoo.cfg --name zookeeper");
 
         String[] servers = {entry(1), entry(2), entry(3)};
         var restored = shell.start(serve(1, servers), "accepts ZooKeeper clients");
