@@ -59,7 +59,7 @@ public final class PublicNames implements AutoCloseable {
                     "server." + other + ":3888");
             command.addAll(List.of("zookeeper", "serve", "" + Files.write(data.resolve("zoo.cfg"), lines)));
         } else {
-            command.addAll(List.of("node", "--id", "1", "--data", data.toString(), "--cluster", own + "," + other));
+            command.addAll(List.of("node", "--id", "1", "--data", data.toString(), "--peers", own + "," + other));
         }
         command.addAll(List.of("--http", "" + ports.get(0), "--until-stdin-closes", "--log", "error"));
         node = new ProcessBuilder(command)

@@ -112,7 +112,7 @@ class MainTest {
                 "put --if-absent --if-match 3:1 a b",
                 "get --timeout 0 a",
                 "node --id 1",
-                "node --cluster 1=h:1 --data d --http 1",
+                "node --peers 1=h:1 --data d --http 1",
                 "members --add 0",
                 "members --add 65536",
                 "members --add 4=h:1",
@@ -120,10 +120,10 @@ class MainTest {
                 "members --remove=",
                 "members --add 4 --remove 4",
                 "members --settings-updated",
-                "node --id one --cluster 1=h:1 --data d --http 1",
-                "node --id 1 --cluster 1=h:1 --data d --http nine",
-                "node --id 1 --cluster 1=h:1 --data d --http 99999",
-                "node --id 1 --cluster 1=h:1 --data d --http 1 --lease 1999",
+                "node --id one --peers 1=h:1 --data d --http 1",
+                "node --id 1 --peers 1=h:1 --data d --http nine",
+                "node --id 1 --peers 1=h:1 --data d --http 99999",
+                "node --id 1 --peers 1=h:1 --data d --http 1 --lease 1999",
                 "lock a",
                 "lock a echo --json",
                 "lock a --ttl 1 -- true",
@@ -359,7 +359,7 @@ class MainTest {
         Path data = directory.resolve("data");
         String port = "" + server.address().getPort();
 
-        assertThat(run("node", "--id", "1", "--cluster", "1=127.0.0.1:1", "--data", "" + data, "--http", port))
+        assertThat(run("node", "--id", "1", "--peers", "1=127.0.0.1:1", "--data", "" + data, "--http", port))
                 .isEqualTo(1);
         assertThat(err()).contains(port).contains("--http");
         assertThat(Files.exists(data)).isFalse();

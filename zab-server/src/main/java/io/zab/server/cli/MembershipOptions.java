@@ -30,7 +30,7 @@ final class MembershipOptions {
     private @Nullable Integer id;
 
     @CommandLine.Option(
-            names = {"--peers", "--cluster"},
+            names = "--peers",
             paramLabel = "ID=HOST:PORT,...",
             description = "The id and peer address of every voter. A new cluster needs the same list on all nodes.")
     private @Nullable String peers;

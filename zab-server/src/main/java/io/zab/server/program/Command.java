@@ -3,7 +3,6 @@ package io.zab.server.program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -84,12 +83,10 @@ public abstract class Command implements Callable<Integer> {
         return spec.commandLine().getParseResult().originalArgs();
     }
 
-    /** Returns the first long name of each option that was given, even if it was given by an alias. */
+    /** Returns the long name of each option that was given. */
     public final List<String> givenOptions() {
         return spec.commandLine().getParseResult().matchedOptions().stream()
-                .flatMap(option -> Stream.of(option.names())
-                        .filter(name -> name.startsWith("--"))
-                        .limit(1))
+                .map(CommandLine.Model.OptionSpec::longestName)
                 .toList();
     }
 

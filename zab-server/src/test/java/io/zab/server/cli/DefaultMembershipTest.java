@@ -57,10 +57,10 @@ class DefaultMembershipTest {
     @Test
     void serverJoinsAnEmbeddedClusterWithOneCommand() throws Exception {
         restart(1, 1).awaitMountsActive(WAIT);
-        shell.start("start --observer --cluster 1=127.0.0.1:7401 --data a --http 8081", "://");
+        shell.start("start --observer --peers 1=127.0.0.1:7401 --data a --http 8081", "://");
         shell.json("config put colour blue --server 8081");
 
-        shell.node("--observer --cluster 1=127.0.0.1:7401 --data b --http 8082");
+        shell.node("--observer --peers 1=127.0.0.1:7401 --data b --http 8082");
         RawClient.await("a refusal that names the flag", () -> status(8082).contains("--name default"));
     }
 

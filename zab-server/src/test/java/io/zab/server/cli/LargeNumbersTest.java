@@ -31,14 +31,14 @@ class LargeNumbersTest {
     @Test
     void restoredNodeAndCommandsKeepEveryDigit(@TempDir Path directory) throws Exception {
         try (LocalShell shell = new LocalShell(directory)) {
-            shell.node("--id 1 --cluster 1=127.0.0.1:7401 --data old --http 8081");
+            shell.node("--id 1 --peers 1=127.0.0.1:7401 --data old --http 8081");
             Object zxid = shell.json("backup --out backup --server 8081").get("zxid");
             shell.stopAll();
             shell.run(
                     0,
                     "restore --from backup --data new --name new --id 1 --epoch-above " + EPOCH
                             + " --accept-loss-after " + zxid);
-            shell.node("--id 1 --cluster 1=127.0.0.1:7401 --data new --name new --http 8081 --lease 60000");
+            shell.node("--id 1 --peers 1=127.0.0.1:7401 --data new --name new --http 8081 --lease 60000");
 
             checkRevisions(shell);
             checkMessageIds(shell);

@@ -124,8 +124,7 @@ class RepairCommandTest {
                 deposit(1, 4);
             }
             RawClient.await("node 3 finds the difference", () -> Files.exists(directory.resolve("3/diverged")));
-            shell.node(
-                    "--observer --name bank --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403 --http 8081");
+            shell.node("--observer --name bank --peers 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403 --http 8081");
             shell.run(0, "config put ready yes --timeout 60000 --server 8081");
             String difference = "differs between nodes [1, 2] and [3]";
             assertThat(shell.run(1, "compare --server 8081").out())

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 class SecureApiTest {
     private static final Pattern SCRIPT = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
-    private static final String NODE = "node --id 1 --cluster 1=127.0.0.1:7401 --data data ";
+    private static final String NODE = "node --id 1 --peers 1=127.0.0.1:7401 --data data ";
     private static final String APP = " --server 8081 --ca-file api.pem --token-file app.token --timeout 60000";
 
     @TempDir

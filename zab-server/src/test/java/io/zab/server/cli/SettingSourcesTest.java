@@ -151,9 +151,8 @@ class SettingSourcesTest {
     }
 
     @Test
-    void peersAndClusterFlagsBothSetThePeerList() {
+    void peersFlagSetsThePeerList() {
         assertThat(read(Map.of(), "--id=1", "--peers=1=a:1").text(Key.PEERS)).contains("1=a:1");
-        assertThat(read(Map.of(), "--id=1", "--cluster=1=a:1").text(Key.PEERS)).contains("1=a:1");
     }
 
     @Test

@@ -70,7 +70,7 @@ class TlsCommandsTest {
     private CommandRun node(String... options) throws IOException {
         List<Integer> ports = FreePorts.ports(2);
         List<String> arguments = new ArrayList<>(List.of("node", "--id", "1", "--http", "" + ports.get(0)));
-        arguments.addAll(List.of("--cluster", "1=127.0.0.1:" + ports.get(1)));
+        arguments.addAll(List.of("--peers", "1=127.0.0.1:" + ports.get(1)));
         arguments.addAll(List.of("--data", directory.resolve("data").toString()));
         arguments.addAll(List.of(options));
         return new CommandRun(arguments.toArray(String[]::new));

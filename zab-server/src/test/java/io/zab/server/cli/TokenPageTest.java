@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses a restored node with tokens from a browser: its page, and the JavaScript example of the API's reference. */
 @Tag("long")
 class TokenPageTest {
-    private static final String NODE = "--id 1 --cluster 1=127.0.0.1:7401 --http 8081 ";
+    private static final String NODE = "--id 1 --peers 1=127.0.0.1:7401 --http 8081 ";
     private static final String TOKEN = "0123456789abcdef";
 
     @Test

@@ -21,7 +21,7 @@ class TransferCommandTest {
     void findsTheLeaderOrNamesIt(@TempDir Path directory) throws Exception {
         try (LocalShell shell = new LocalShell(directory)) {
             for (int id = 1; id <= 2; id++) {
-                shell.node("--id %d --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402 --data %d --http 808%d"
+                shell.node("--id %d --peers 1=127.0.0.1:7401,2=127.0.0.1:7402 --data %d --http 808%d"
                         .formatted(id, id, id));
             }
 
