@@ -32,7 +32,7 @@ final class RecipeRequests {
             return client.send(node.http(), method, path, body.getBytes(StandardCharsets.UTF_8), TIMEOUT);
         } catch (IOException e) {
             return new Answer(
-                    "", e instanceof NodeClient.NotConnectedException ? NOT_SENT : NO_ANSWER, null, new byte[0]);
+                    "", "", e instanceof NodeClient.NotConnectedException ? NOT_SENT : NO_ANSWER, null, new byte[0]);
         }
     }
 }
