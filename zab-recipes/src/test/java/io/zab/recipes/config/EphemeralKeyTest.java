@@ -326,20 +326,6 @@ class EphemeralKeyTest {
         assertThat(watcher.calls).endsWith("a:2>1", "a:1>1", "a:1>-", "a:->1");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void editBetweenTwoSessionsIsKept(boolean client) {
-        register(ownerOn(client), "a", "1");
-        cluster.node(2).connected = false;
-        cluster.advance(PAST_EXPIRY.multipliedBy(5));
-        cluster.await(other.put("a", bytes("2")));
-
-        cluster.node(2).connected = true;
-        cluster.advance(PAST_EXPIRY.multipliedBy(2));
-
-        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->2", "a:2>2");
-    }
-
     @Test
     void editThatArrivesInASnapshotBecomesEphemeral() throws Exception {
         register(owner, "a", "1");

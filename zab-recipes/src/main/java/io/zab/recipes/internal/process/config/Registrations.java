@@ -8,6 +8,7 @@ import io.zab.OutcomeUnknownException;
 import io.zab.PayloadTooLargeException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.Limits;
 import io.zab.recipes.config.Registration;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -35,12 +36,15 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The ephemeral keys that one process writes again in each new session, whenever they are absent, and whenever another
  * process has made them permanent. The last two writes require that the key is unchanged, so they overwrite no other writer.
+ *
+ * <p>An <em>edit</em> is a permanent version that has replaced this process's own version, or an edit. Only an edit
+ * changes the registered value. Any other permanent version keeps its value only until the next session.
  */
 final class Registrations implements StateListener {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -81,7 +85,7 @@ final class Registrations implements StateListener {
 
     /** Returns a completion after which the registrations have the values that the transaction wrote. Any thread. */
     RecipeHost.Completion adopting(List<Operation> operations, RecipeHost.Completion completion) {
-        List<Consumer<Boolean>> outcomes = new ArrayList<>();
+        List<LongConsumer> outcomes = new ArrayList<>();
         process.runLocked(() -> operations.forEach(operation -> {
             if (operation instanceof Operation.Put put) {
                 Key latest = latestOf(put.key());
@@ -91,7 +95,7 @@ final class Registrations implements StateListener {
             }
         }));
         return (result, failure) -> {
-            outcomes.forEach(outcome -> outcome.accept(result instanceof Long));
+            outcomes.forEach(outcome -> outcome.accept(result instanceof Long revision ? revision : 0));
             completion.complete(result, failure);
         };
     }
@@ -102,7 +106,7 @@ final class Registrations implements StateListener {
                 keys.isEmpty() ? null : process.views().keys().lastRevision();
         if (changed != null) {
             for (ConfigView.KeyChange change : changed.changes()) {
-                onVersion(change.key(), change.after());
+                onVersions(change.key(), List.of(change.before(), change.after()));
             }
         }
     }
@@ -114,10 +118,11 @@ final class Registrations implements StateListener {
         }
     }
 
-    private void onVersion(String key, Version version) {
+    /** @param versions consecutive versions of the key, the current one last */
+    private void onVersions(String key, List<Version> versions) {
         Key latest = latestOf(key);
         if (latest != null) {
-            latest.observe(version);
+            latest.observe(versions);
         }
     }
 
@@ -138,13 +143,15 @@ final class Registrations implements StateListener {
         private final SharedResult<Long> registered = new SharedResult<>(process);
         private byte[] value;
         /** Orders the calls that change the value, because a put sets it only when it completes. */
-        private long edits;
+        private long calls;
 
-        private long valueEdit;
+        private long valueCall;
         /** The result of the updates that no write has carried yet. */
         private @Nullable SharedResult<Long> updated;
         /** The session of the last successful write; 0 before the first one. */
         private long writtenIn;
+        /** The session of the last attempt, whose outcome may be unknown; 0 before the first one. */
+        private long proposedIn;
         /** Whether the value must be written whatever the key has. */
         private boolean changed;
         /** Whether the key may be absent. */
@@ -154,10 +161,11 @@ final class Registrations implements StateListener {
 
         /** The revision of the last successful write. */
         private long writtenAt;
-        /** A later, permanent version, whose value this registration takes over. */
+        /** A later, permanent version, which must become ephemeral. */
         private @Nullable Version foreign;
+        /** The last edit since that write. The key may have changed again. */
+        private @Nullable Version edit;
 
-        private boolean proposed;
         private boolean writing;
         private boolean inFlight;
         private boolean warned;
@@ -169,7 +177,13 @@ final class Registrations implements StateListener {
             this.value = value;
         }
 
-        void observe(Version version) {
+        void observe(List<Version> versions) {
+            for (int i = 1; i < versions.size(); i++) {
+                if (isEdit(versions.get(i - 1), versions.get(i))) {
+                    edit = versions.get(i);
+                }
+            }
+            Version version = versions.getLast();
             if (!version.present()) {
                 missing = true;
                 write();
@@ -179,6 +193,18 @@ final class Registrations implements StateListener {
                 foreign = version;
                 write();
             }
+        }
+
+        private boolean isEdit(Version before, Version after) {
+            boolean wasOwn = before.session() != 0 && (before.session() == writtenIn || before.session() == proposedIn);
+            return after.present()
+                    && after.session() == 0
+                    && after.revision() > writtenAt
+                    && (wasOwn || isLastEdit(before));
+        }
+
+        private boolean isLastEdit(Version version) {
+            return edit != null && edit.revision() == version.revision();
         }
 
         /** Writes the key, unless the current session has written its value and the key has not been absent or permanent since. */
@@ -200,12 +226,14 @@ final class Registrations implements StateListener {
             if (!keys.contains(this)) {
                 return true;
             }
-            proposed = true;
+            proposedIn = session;
             boolean carriesChange = changed;
-            Version adopted = isWritten() && !changed ? foreign : null;
-            if (adopted != null) {
-                value = adopted.value();
+            boolean yields = isWritten() && !changed;
+            if (yields && edit != null) {
+                value = edit.value();
             }
+            Version adopted =
+                    yields && foreign != null && (writtenIn == session || isLastEdit(foreign)) ? foreign : null;
             boolean conditional = adopted != null || (writtenIn == session && !changed);
             unmarked |= conditional;
             ConfigCommand command = conditional
@@ -213,7 +241,7 @@ final class Registrations implements StateListener {
                             session,
                             List.of(
                                     new Operation.IfRevision(key, adopted == null ? 0 : adopted.revision()),
-                                    new Operation.Put(key, value, true)))
+                                    new Operation.Put(key, adopted == null ? value : adopted.value(), true)))
                     : new ConfigCommand.Register(session, id, key, value);
             SharedResult<Long> updates = updated;
             inFlight = process.tryPropose(Records.encode(command), (result, failure) -> {
@@ -248,8 +276,7 @@ final class Registrations implements StateListener {
             boolean first = !isWritten();
             writing = false;
             writtenIn = session;
-            writtenAt = revision;
-            forgetForeignUpTo(revision);
+            supersedeUpTo(revision);
             warned = false;
             registered.complete(revision);
             if (updates != null) {
@@ -261,14 +288,24 @@ final class Registrations implements StateListener {
             write(); // The session or the value may have changed meanwhile.
         }
 
+        /** Notes a successful write of this process, which outdates the earlier versions of other writers. */
+        private void supersedeUpTo(long revision) {
+            writtenAt = Math.max(writtenAt, revision);
+            forgetForeignUpTo(revision);
+            if (edit != null && edit.revision() <= revision) {
+                edit = null;
+            }
+        }
+
         private void forgetForeignUpTo(long revision) {
             if (foreign != null && foreign.revision() <= revision) {
                 foreign = null;
             }
         }
 
+        /** A client or a restored node has missed versions, and needs them to recognize an edit. */
         private Query.Versions query() {
-            return new Query.Versions(key, 1);
+            return new Query.Versions(key, Limits.KEY_VERSIONS);
         }
 
         /** Lets a client's server report the changes of the key. */
@@ -285,12 +322,10 @@ final class Registrations implements StateListener {
         void checkPresence() {
             Answer answer = process.views().followed(query());
             if (answer.refusal() == null) {
-                onVersion(
-                        key,
-                        answer.all(View.KeyVersion.class)
-                                .map(View.KeyVersion::version)
-                                .findFirst()
-                                .orElse(Version.ABSENT));
+                List<Version> history = answer.all(View.KeyVersion.class)
+                        .map(View.KeyVersion::version)
+                        .toList();
+                onVersions(key, history.isEmpty() ? List.of(Version.ABSENT) : history.reversed());
             }
         }
 
@@ -338,7 +373,7 @@ final class Registrations implements StateListener {
             failUpdates(updated, why);
             process.views().unfollow(query(), onServerChange);
             // A write whose outcome is unknown may have created the key too.
-            if (proposed) {
+            if (proposedIn != 0) {
                 unregister(id);
             }
             if (unmarked) {
@@ -346,7 +381,7 @@ final class Registrations implements StateListener {
             }
             // An earlier registration of this process takes over what this one has not done.
             if (!process.isClosed() && (missing || inFlight || !isWritten())) {
-                onVersion(key, Version.ABSENT);
+                onVersions(key, List.of(Version.ABSENT));
             }
         }
 
@@ -354,15 +389,17 @@ final class Registrations implements StateListener {
             process.outbox().send(Records.encode(new ConfigCommand.Unregister(key, registration)), Outbox.Waiter.NONE);
         }
 
-        /** Returns the action for the end of a put, which is told whether the put was applied. */
-        Consumer<Boolean> beginPut(byte[] next) {
-            long edit = ++edits;
+        /** Returns the action for the end of a put, which gets its revision, or 0 if it was not applied. */
+        LongConsumer beginPut(byte[] next) {
+            long call = ++calls;
             unmarked = true;
-            return applied -> {
+            return revision -> {
+                boolean applied = revision != 0;
+                supersedeUpTo(revision);
                 if (endedBecause != null && !process.isClosed()) {
                     unregister(0); // The put may have waited for a session until after the close.
-                } else if (applied && edit > valueEdit) {
-                    valueEdit = edit;
+                } else if (applied && call > valueCall) {
+                    valueCall = call;
                     value = next;
                     changed |= inFlight; // That write has the earlier value.
                 } else if (applied) {
@@ -397,7 +434,7 @@ final class Registrations implements StateListener {
                                     : new NotAppliedException("Not applied: the registration of key "
                                             + Checks.quote(key) + " has ended. Register the key again"));
                 }
-                valueEdit = ++edits;
+                valueCall = ++calls;
                 value = copy;
                 changed = true;
                 SharedResult<Long> result = updated == null ? new SharedResult<>(process) : updated;
