@@ -1,6 +1,7 @@
 package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.state.lock.LingeringHolds.Linger;
 import io.zab.recipes.lock.Holder;
 import io.zab.server.http.Need;
 import io.zab.server.json.Json;
@@ -28,22 +29,27 @@ final class HoldRoutes {
         return () -> call.read(
                 zab,
                 state -> JsonList.of(
-                        Json.object("holds", List.of()), state.holders(name), holder -> 0, HoldRoutes::json));
+                        Json.object("holds", List.of()),
+                        state.holders(name),
+                        holder -> 0,
+                        holder -> json(holder, state.lingerOf(name, holder.token()))));
     }
 
     private Action release(Call call) {
         String name = call.name(0, "name");
         long token = call.id(1);
         return () -> call.inTime(call.operations(zab).release(name, token))
-                .thenApply(released -> Call.ok("released", released));
+                .thenApply(release -> Call.ok("released", release.ended(), "lingerMillis", release.lingerMillis()));
     }
 
-    private static Map<String, @Nullable Object> json(Holder holder) {
+    private static Map<String, @Nullable Object> json(Holder holder, Linger linger) {
         return Json.object(
                 "token", Json.large(holder.token()),
                 "node", holder.peer().value(),
                 "permits", holder.permits(),
                 "exclusive", holder.exclusive(),
-                "revoked", holder.revoked());
+                "revoked", holder.revoked(),
+                "lingering", linger.begun(),
+                "lingerMillis", linger.millis());
     }
 }

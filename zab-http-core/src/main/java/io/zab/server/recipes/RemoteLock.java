@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>If the client goes silent, the node keeps the lock for 1.25 ttl. The factor allows for different clock rates.
- *   <li>If the node dies, closes or loses its session, the hold ends without regard to the client. So the
+ *   <li>If the node dies, closes or loses its session, or a release is forced, the hold ends without regard to the client. So the
  *       node first stores the ttl in a <em>marker</em> key, and deletes it only in an orderly release. The cluster
  *       grants the lock to no one until the leader deletes the marker, 1.25 ttl after the hold. Before version 8 of the
  *       recipes it grants at once, so a node that gets the lock and finds a marker waits that long itself.
@@ -164,7 +164,9 @@ final class RemoteLock extends Handle {
         Hold hold = ready.join();
         if (!hold.isValid()) {
             end();
-            throw new Rejection(410, "The lock is lost, because the node lost its session or is closing");
+            throw new Rejection(
+                    410,
+                    "The lock is lost, because it was released by force, or the node lost its session or is closing");
         }
         return Optional.of(hold);
     }

@@ -14,12 +14,14 @@ public interface Revocable {
 
     /**
      * Ends the hold with this token, without its holder's consent. Shared holds that have the same token end together.
-     * No later hold has that token, so the call is safe to repeat.
+     * No later hold has that token, so a repeated call never ends the next holder's.
      *
      * <p>The hold is lost as soon as its node learns of the call. The resource passes on when the holder closes the hold,
      * or a second later. If that node does not answer, the cluster waits until its lease must have run out. So the next
      * hold is never valid together with this one. The holder's code may still be running, so check the token.
-     * The cluster does not wait for the ttl of an HTTP client's hold.
+     *
+     * <p>An HTTP client may rely on its lock for a ttl. So its ended hold stays in {@link #holders}, and keeps the lock
+     * taken for 1.25 ttl. Another call during that time frees the lock at once.
      *
      * @return completes with true when the hold has ended, or with false if no hold has this token. Fails like {@link
      *     ZabNode#propose}

@@ -119,7 +119,73 @@ class LingeringHoldTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void holdThatIsReleasedByForceDoesNotLinger(boolean connected) {
+    void holdThatIsReleasedByForceLingers(boolean connected) {
+        Hold hold = holdWithMarker("20000");
+        var waiter = lock().acquire();
+        cluster.node(2).connected = connected;
+
+        assertThat(cluster.await(lock().forceRelease(hold.token()))).isTrue();
+
+        assertThat(hold.isValid()).isFalse();
+        assertThat(cluster.await(lock().holders())).extracting(Holder::token).containsExactly(hold.token());
+        assertGrantedAfterTheTtlAndAQuarter(waiter);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void secondForcedReleaseFreesTheLock(boolean client) {
+        Hold hold = holdWithMarker("20000");
+        FencedLock operator = client ? cluster.connect(3, "any").zab.lock("a") : lock();
+        var waiter = lock().acquire();
+        assertThat(cluster.await(operator.forceRelease(hold.token()))).isTrue();
+        cluster.advance(Duration.ofSeconds(5));
+        assertThat(waiter).isNotDone();
+
+        assertThat(cluster.await(operator.forceRelease(hold.token()))).isTrue();
+
+        assertGrantedAtOnce(waiter);
+        assertThat(cluster.await(cluster.zab(3).config().get(MARKER))).isEmpty();
+    }
+
+    @Test
+    void forcedReleaseThatIsRepeatedBeforeTheHoldEndsLetsItLinger() {
+        Hold hold = holdWithMarker("20000");
+        var waiter = lock().acquire();
+
+        var _ = cluster.zab(1).lock("a").forceRelease(hold.token());
+        cluster.await(lock().forceRelease(hold.token()));
+
+        assertGrantedAfterTheTtlAndAQuarter(waiter);
+    }
+
+    @Test
+    void forcedReleaseOfAJavaHoldDelaysNoWaiter() {
+        Hold hold = cluster.await(cluster.zab(2).lock("a").acquire());
+        var waiter = lock().acquire();
+
+        cluster.await(lock().forceRelease(hold.token()));
+
+        assertGrantedAtOnce(waiter);
+    }
+
+    @Test
+    void holdThatIsRevokedBeforeTheUpgradeAndEndsAfterItLingers() {
+        cluster = ScriptedCluster.atVersion(8);
+        Hold hold = holdWithMarker("20000");
+        var waiter = lock().acquire();
+        var released = lock().forceRelease(hold.token());
+        cluster.run();
+
+        cluster.completeUpgrade();
+        cluster.await(released);
+
+        assertGrantedAfterTheTtlAndAQuarter(waiter);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void version8GrantsAtOnceAfterAForcedRelease(boolean connected) {
+        cluster = ScriptedCluster.atVersion(8);
         Hold hold = holdWithMarker("20000");
         var waiter = lock().acquire();
         cluster.node(2).connected = connected;

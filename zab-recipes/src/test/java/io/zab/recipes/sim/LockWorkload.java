@@ -60,6 +60,8 @@ final class LockWorkload implements RecipeWorkload {
     private final Map<ClaimId, LockState.Request> requests = new LinkedHashMap<>();
 
     private final Set<Long> tokensToRevoke = new HashSet<>();
+    /** The tokens whose HTTP client is no longer protected: after a second forced release, or one before version 9. */
+    private final Set<Long> clearedTokens = new HashSet<>();
     /** What the listener of each node received last. */
     private final Map<SimNode, Optional<LeaderInfo>> leaders = new LinkedHashMap<>();
 
@@ -116,7 +118,10 @@ final class LockWorkload implements RecipeWorkload {
         if (held.isEmpty()) {
             return;
         }
-        Held target = run.pick(held);
+        revoke(node, run.pick(held));
+    }
+
+    private void revoke(SimNode node, Held target) {
         Resource resource = target.resource();
         Revocable handle = resource.equals(LOCK)
                 ? node.zab().lock(resource.name())
@@ -125,7 +130,10 @@ final class LockWorkload implements RecipeWorkload {
                         : resource.equals(ELECTION)
                                 ? node.zab().election(resource.name())
                                 : node.zab().semaphore(resource.name(), 1);
-        tokensToRevoke.add(target.hold().token());
+        boolean first = tokensToRevoke.add(target.hold().token());
+        if (!first || !run.reference().state().has(Feature.LINGERING_AFTER_FORCE)) {
+            clearedTokens.add(target.hold().token());
+        }
         run.expect(
                 node,
                 handle.forceRelease(target.hold().token()),
@@ -202,7 +210,7 @@ final class LockWorkload implements RecipeWorkload {
         highestToken.merge(resource, hold.token(), Math::max);
         if (resource.equals(LOCK)) {
             reliedOnUntil.forEach((token, until) -> run.check(
-                    run.now() >= until || tokensToRevoke.contains(token) || !run.clocksAreSound(),
+                    run.now() >= until || clearedTokens.contains(token) || !run.clocksAreSound(),
                     "ClientHasStopped",
                     "%s was granted while the client of token %d may rely on the lock",
                     granted,
@@ -252,6 +260,9 @@ final class LockWorkload implements RecipeWorkload {
                         reliedOnUntil.put(
                                 granted.hold().token(),
                                 run.now() + Duration.ofMillis(ttlMillis).toNanos());
+                        if (run.oneIn(2)) {
+                            revoke(granted.node(), granted);
+                        }
                     }
                 });
     }

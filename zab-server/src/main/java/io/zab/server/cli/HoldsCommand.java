@@ -23,6 +23,23 @@ final class HoldsCommand extends CommandGroup {
                 .addSubcommand(new Release(terminal));
     }
 
+    /** Returns 0 for a server of the previous release too. */
+    private static long lingerSeconds(Map<?, ?> reply) {
+        return reply.get("lingerMillis") instanceof Number millis ? Math.ceilDiv(millis.longValue(), 1000) : 0;
+    }
+
+    /** Uses the error stream, because scripts read the rows. */
+    private static void reportLingering(Terminal terminal, List<Map<?, ?>> holds) {
+        for (Map<?, ?> hold : holds) {
+            if (Boolean.TRUE.equals(hold.get("lingering"))) {
+                terminal.err()
+                        .println(Terminal.escape(
+                                "Hold " + hold.get("token") + " has ended, but its lock lingers for up to about "
+                                        + lingerSeconds(hold) + " s, because its HTTP client may still run"));
+            }
+        }
+    }
+
     private abstract static class OnName extends RecipeCommand {
         @CommandLine.Parameters(index = "0", paramLabel = "NAME", description = "The lock, semaphore or election.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -52,6 +69,7 @@ final class HoldsCommand extends CommandGroup {
         @Override
         protected int run() throws Exception {
             List<Map<?, ?>> holds = readAll("/console/holds" + filter.query(), "entries");
+            reportLingering(terminal, holds);
             return printAll(holds, "holds", "name", "token", "node", "since", "waiters", "application");
         }
     }
@@ -66,6 +84,7 @@ final class HoldsCommand extends CommandGroup {
         protected int run() throws Exception {
             Answer answer = get(path());
             hintAtNamespaces("holds", "name", name);
+            reportLingering(terminal, answer.objects("holds"));
             return printRows(answer, "holds", "token", "node", "permits");
         }
     }
@@ -73,7 +92,8 @@ final class HoldsCommand extends CommandGroup {
     @CommandLine.Command(
             name = "release",
             description =
-                    "End the hold with this token. The next hold begins only when this one is no longer valid. The holder's code is not stopped.",
+                    "End the hold with this token. The next hold begins only when this one is no longer valid. The holder's code is not stopped."
+                            + " The lock of an HTTP client lingers for 1.25 ttl, or until a second release.",
             defaultValueProvider = ClientCommand.LongerTimeout.class)
     private static final class Release extends OnName {
         @CommandLine.Mixin
@@ -94,7 +114,14 @@ final class HoldsCommand extends CommandGroup {
                 throw new CommandFailed(
                         ExitStatus.FAILED, "No hold has the token " + token + ". It may have ended; see holds list");
             }
-            return print(answer, "");
+            long seconds = lingerSeconds(answer.json());
+            return print(
+                    answer,
+                    seconds == 0
+                            ? ""
+                            : "The hold has ended, but the lock lingers for about " + seconds
+                                    + " s, because its HTTP client may still run. If that client has stopped,"
+                                    + " run this command again to free the lock now");
         }
     }
 }

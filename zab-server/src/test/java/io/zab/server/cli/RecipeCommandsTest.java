@@ -72,10 +72,27 @@ class RecipeCommandsTest {
         assertFails(1, "No hold has the token", "holds", "release", "stuck", "" + (stuck.token() + 1));
         assertThat(stuck.isValid()).isTrue();
 
-        ok("holds", "release", "stuck", "" + stuck.token());
+        assertThat(ok("holds", "release", "stuck", "" + stuck.token())).isEmpty();
 
         assertThat(stuck.isValid()).isFalse();
         assertThat(ok("holds", "list", "stuck")).isEmpty();
+    }
+
+    @Test
+    void releaseOfAnHttpClientsHoldSaysThatTheLockLingersUntilTheSecondRelease() throws Exception {
+        String token =
+                "" + cluster.send(1, "POST /locks/lent?ttl=600000").json().get("token");
+
+        assertThat(ok("holds", "release", "lent", token)).contains("lingers for about 750 s", "run this command again");
+        assertThat(cluster.send(2, "POST /locks/lent?wait=0").status()).isEqualTo(409);
+        for (CommandRun list : new CommandRun[] {start("holds", "list", "lent"), start("holds", "all")}) {
+            assertThat(list.status()).isZero();
+            assertThat(list.out()).contains(token).doesNotContain("lingers");
+            assertThat(list.err()).contains("Hold " + token + " has ended, but its lock lingers");
+        }
+
+        assertThat(ok("holds", "release", "lent", token)).isEmpty();
+        assertThat(ok("holds", "list", "lent")).isEmpty();
     }
 
     @Test

@@ -133,6 +133,28 @@ class RecipeRoutesTest {
         }
     }
 
+    @Test
+    void forcedReleaseKeepsTheNextClientOutAndReportsForHowLong() throws Exception {
+        Map<String, ?> held = ok(1, "POST /locks/forced?ttl=600000");
+        String release = "POST /console/release?name=forced&seen=" + held.get("token");
+        List<String> lists = List.of("GET /holds/forced", "GET /console/holds?filter=forced");
+        for (String list : lists) {
+            assertThat(ok(2, list).toString()).contains("lingering=false", "lingerMillis=750000");
+        }
+
+        assertThat(ok(2, release).get("lingerMillis")).hasToString("750000");
+
+        assertThat(cluster.send(1, "PUT /locks/forced/" + held.get("request")).error())
+                .contains("released by force");
+        assertThat(cluster.send(3, "POST /locks/forced?wait=100&timeout=50000").status())
+                .isEqualTo(409);
+        for (String list : lists) {
+            assertThat(ok(3, list).toString()).contains("lingering=true", "lingerMillis=750000");
+        }
+        assertThat(ok(2, release).get("lingerMillis")).hasToString("0");
+        ok(3, "POST /locks/forced?wait=50000&timeout=50000");
+    }
+
     /** Before version 8 of the recipes, a marker does not keep its lock taken. */
     @Test
     void nodeWaitsForAMarkerThatItFindsAfterTheGrant() throws Exception {

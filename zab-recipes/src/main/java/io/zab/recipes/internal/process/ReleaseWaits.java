@@ -68,7 +68,7 @@ public final class ReleaseWaits implements StateListener {
         private OutcomeUnknownException notEnded() {
             return new OutcomeUnknownException("The forced release of " + label + " is committed, but this node "
                     + (process.isClosed() ? "closed" : "timed out") + " before the " + released
-                    + " had ended. Repeat the call with the same token to wait for that");
+                    + " had ended. It ends without another call");
         }
     }
 }

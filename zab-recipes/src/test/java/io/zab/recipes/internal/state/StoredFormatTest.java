@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and a heap limit, and fails messages that were purged while they were ahead. Half of its runs upgrade from version 5
  * midway. Version 7 has consumers that take and acknowledge in batches, with a failed handler and a crash.
  * Version 8 has lingering holds that are swept, released by force or left, and one run upgrades from version 7 midway.
+ * Version 9 has revoked holds that linger and are swept, cleared or left, and one run revokes before and after its upgrade.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {
@@ -46,7 +47,18 @@ class StoredFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000", "4, 1000", "5, 1000", "6, 1000", "7, 1000", "8, 1000"})
+    @CsvSource({
+        "1, 0",
+        "2, 0",
+        "3, 0",
+        "3-applications, 1000",
+        "4, 1000",
+        "5, 1000",
+        "6, 1000",
+        "7, 1000",
+        "8, 1000",
+        "9, 1000"
+    })
     void storedLogsReplayToTheirStoredSnapshots(String version, long millisPerRecord) throws IOException {
         try (DataInputStream in = new DataInputStream(
                 new GZIPInputStream(getClass().getResourceAsStream("/mount-version-" + version + ".gz")))) {

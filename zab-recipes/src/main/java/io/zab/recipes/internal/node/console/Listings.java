@@ -265,7 +265,7 @@ public final class Listings {
     }
 
     /** The session of such a hold may have ended, so its application and host are unknown. */
-    private static Map<String, @Nullable Object> lingeringHold(String name, LingeringHolds.Row hold, int waiters) {
+    private Map<String, @Nullable Object> lingeringHold(String name, LingeringHolds.Row hold, int waiters) {
         Map<String, @Nullable Object> row = object(
                 "name",
                 name,
@@ -283,7 +283,15 @@ public final class Listings {
                 waiters,
                 "revoked",
                 false);
-        return withLarge(row, "token", hold.token());
+        return withToken(row, name, hold.token());
+    }
+
+    private Map<String, @Nullable Object> withToken(Map<String, @Nullable Object> row, String name, long token) {
+        LingeringHolds.Linger linger =
+                process.callLocked(() -> node.parts().locks().lingerOf(name, token));
+        row.put("lingering", linger.begun());
+        row.put("lingerMillis", linger.millis());
+        return withLarge(row, "token", token);
     }
 
     private @Nullable Map<String, @Nullable Object> hold(ClaimId claim, int waiters) {
@@ -309,7 +317,7 @@ public final class Listings {
                     waiters,
                     "revoked",
                     node.parts().locks().isRevoked(claim));
-            return withLarge(row, "token", request.token());
+            return withToken(row, request.name(), request.token());
         }
     }
 

@@ -86,8 +86,10 @@ public final class Operations {
                 endRun(name, required(seen, "the run's token"))
                         .thenAccept(ended -> check(ended, RefusedException.STALE, "That run has already ended"));
             case RELEASE ->
-                release(name, required(seen, "the hold's token"))
-                        .thenAccept(ended -> check(ended, RefusedException.STALE, "That hold has already ended"));
+                release(name, required(seen, "the hold's token")).thenApply(release -> {
+                    check(release.ended(), RefusedException.STALE, "That hold has already ended");
+                    return release;
+                });
             case REDRIVE -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::redrive);
             case DISCARD -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::discard);
             case REDRIVE_ALL, DISCARD_ALL ->
@@ -152,8 +154,19 @@ public final class Operations {
         return logged(verb + " job", name, job(name).thenCompose(known -> command.apply(engine.jobControl(name))));
     }
 
-    public CompletableFuture<Boolean> release(String name, long token) {
-        return logged("release hold " + token + " of", name, onAnyKind(kinds(name), lock -> lock.forceRelease(token)));
+    /**
+     * @param ended false if no hold had the token
+     * @param lingerMillis how long the lock stays taken for the hold's HTTP client; 0 if it is free
+     */
+    public record Release(boolean ended, long lingerMillis) {}
+
+    public CompletableFuture<Release> release(String name, long token) {
+        return logged("release hold " + token + " of", name, onAnyKind(kinds(name), lock -> lock.forceRelease(token)))
+                .thenApply(ended -> {
+                    var linger = engine.process()
+                            .callLocked(() -> node.parts().locks().lingerOf(name, token));
+                    return new Release(ended, linger.begun() ? linger.millis() : 0);
+                });
     }
 
     private List<Revocable> kinds(String name) {
@@ -216,6 +229,8 @@ public final class Operations {
     public static Map<String, Object> response(String name, @Nullable Object result) {
         if (result instanceof Cleared cleared) {
             return Map.of("name", name, "count", cleared.count);
+        } else if (result instanceof Release release) {
+            return Map.of("name", name, "lingerMillis", release.lingerMillis);
         }
         String warning = result instanceof Written written ? written.warning : null;
         return warning == null ? Map.of("name", name) : Map.of("name", name, "warning", warning);

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.state.lock.LingeringHolds;
 import io.zab.recipes.lock.Holder;
 import io.zab.recipes.work.Assignment;
 import java.util.List;
@@ -45,6 +46,10 @@ public final class StateReader {
 
     public List<View.Dead> deadLetters(String queue, long afterId, int max) {
         return all(new Query.DeadLetters(queue, afterId, max), View.Dead.class).toList();
+    }
+
+    public LingeringHolds.Linger lingerOf(String name, long token) {
+        return node.process().callLocked(() -> node.parts().locks().lingerOf(name, token));
     }
 
     /** Returns the holders of a lock, a semaphore or an election, whichever has the name. */

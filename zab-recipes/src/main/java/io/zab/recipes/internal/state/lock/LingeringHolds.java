@@ -9,16 +9,27 @@ import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import io.zab.recipes.internal.state.config.ConfigState;
 import io.zab.recipes.internal.state.config.LockKey;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The holds that have ended while their HTTP client may still rely on them, by lock. Such a hold has left its
- * {@linkplain LockKey#MARKER marker} behind, and keeps the lock taken until the marker is gone. A forced release deletes
- * the marker. Mount version 8 adds this rule.
+ * {@linkplain LockKey#MARKER marker} behind, and keeps the lock taken until the marker is gone. A forced release of a
+ * lingering hold deletes the marker. Mount version 8 adds this rule, but lets a revoked hold linger only from version 9.
  */
 public final class LingeringHolds {
     /** @param peer the proposer that had the hold */
     public record Row(int peer, long token, long grantedAt) {}
+
+    /**
+     * How a hold keeps its lock taken after its end.
+     *
+     * @param begun whether the hold has ended and lingers
+     * @param millis the whole time, which for a current hold follows a forced release; 0 if it does not linger
+     */
+    public record Linger(boolean begun, long millis) {
+        static final Linger NONE = new Linger(false, 0);
+    }
 
     /** A row needs no charge, because its marker has one. */
     final Table<String, Row> table = new Table<>(Codec.strings(), Codec.records(Row.class), (name, row) -> 0)
@@ -47,11 +58,24 @@ public final class LingeringHolds {
         if (marker == null || marker.revision() < hold.token()) {
             return;
         }
-        if (revoked) {
+        if (revoked && !state.has(Feature.LINGERING_AFTER_FORCE)) {
             config.delete(LockKey.markerOf(hold.name()));
         } else {
             table.put(hold.name(), new Row(marker.author(), hold.token(), hold.grantedAt()));
         }
+    }
+
+    /** @param token that of a current or lingering hold of a {@link Kind#LOCK} */
+    Linger lingerOf(String name, long token) {
+        Row row = of(name);
+        boolean begun = row != null && row.token() == token;
+        Version marker = marker(name);
+        if (marker == null || marker.revision() < token || !(begun || state.has(Feature.LINGERING_AFTER_FORCE))) {
+            return Linger.NONE;
+        }
+        long ttl =
+                Objects.requireNonNull(LockKey.MARKER.lifetime(marker.value())).toMillis();
+        return new Linger(begun, ttl + ttl / 4);
     }
 
     /** Returns whether a lingering hold has this token. It ends with the current record. */

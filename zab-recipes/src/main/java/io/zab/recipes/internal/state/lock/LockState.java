@@ -88,6 +88,11 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
         return lingering;
     }
 
+    /** @param token that of a hold which {@link #holders} lists or has listed */
+    public LingeringHolds.Linger lingerOf(String name, long token) {
+        return kindOf(name) == Kind.LOCK ? lingering.lingerOf(name, token) : LingeringHolds.Linger.NONE;
+    }
+
     /** Returns whether a request has held the lock since before this zxid. */
     public boolean isHeldSince(String name, long zxid) {
         return holdingClaims(name).anyMatch(claim -> requests.require(claim).token() < zxid);
