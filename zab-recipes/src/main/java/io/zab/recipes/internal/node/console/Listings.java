@@ -198,6 +198,8 @@ public final class Listings {
                 job.nodes().stream().map(PeerId::value).toList(),
                 "paused",
                 job.isPaused(),
+                "triggered",
+                job.isTriggered(),
                 "runningOn",
                 current.map(run -> run.node().value()).orElse(null),
                 "since",
