@@ -18,6 +18,8 @@ public sealed interface Outcome {
         /** The node is closing or has failed. */
         CLOSED,
         /** It was accepted before the node knew the cluster's payload limit, and exceeds it. */
-        TOO_LARGE
+        TOO_LARGE,
+        /** The leader and a quorum have lost their files, so no disk would keep it. */
+        FILES_LOST
     }
 }

@@ -27,6 +27,11 @@ public interface Disk extends AutoCloseable {
         return false;
     }
 
+    /** Opens what the name refers to now, for reading. Unlike {@link #open}, it has no effect on {@link #isReplaced}. */
+    default DiskFile peek(String name) throws IOException {
+        return open(name, false);
+    }
+
     /** Whether another program has left fewer bytes than this under the name. */
     default boolean isShorter(String name, long bytes) throws IOException {
         return false;

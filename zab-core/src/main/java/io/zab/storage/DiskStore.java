@@ -440,16 +440,17 @@ public final class DiskStore implements Store {
             return lost; // Files are being renamed.
         }
         List<String> found = new ArrayList<>();
-        for (String name : List.of(Identity.NAME, MetaFile.NAME)) {
-            if (lacks(name, 1)) {
-                found.add(name);
-            }
+        if (lacks(Identity.NAME, 1)) {
+            found.add(Identity.NAME);
+        }
+        if (lacks(MetaFile.NAME, 1) || meta.wasReplaced(disk)) {
+            found.add(MetaFile.NAME);
         }
         if (!base.equals(Zxid.NONE) && lacks(Snapshots.path(base), 1)) {
             found.add(Snapshots.path(base));
         }
         for (Segment segment : log.segmentsAfter(base)) {
-            if (lacks(segment.path(), segment.end()) || segment.wasTruncated()) {
+            if (lacks(segment.path(), segment.end()) || segment.wasTruncated() || segment.wasReplaced(disk)) {
                 found.add(segment.path());
             }
         }
@@ -459,19 +460,6 @@ public final class DiskStore implements Store {
 
     private boolean lacks(String name, long bytes) throws IOException {
         return !disk.exists(name) || disk.isShorter(name, bytes);
-    }
-
-    @Override
-    public boolean hasReplacedFiles() throws IOException {
-        if (!housekeeping.isIdle()) {
-            return false;
-        }
-        for (Segment segment : log.segmentsAfter(base)) {
-            if (disk.isReplaced(segment.path())) {
-                return true;
-            }
-        }
-        return disk.isReplaced(MetaFile.NAME);
     }
 
     @Override

@@ -45,6 +45,11 @@ final class MetaWriter implements AutoCloseable {
         }
     }
 
+    /** Whether a copy has taken the file's name, and lacks a later write. */
+    boolean wasReplaced(Disk disk) throws IOException {
+        return ReplacedFiles.lackWrite(disk, MetaFile.NAME, file, 0, file.size());
+    }
+
     @Override
     public void close() throws IOException {
         file.close();

@@ -19,6 +19,7 @@ final class Segment {
     private final DiskFile file;
     private final BatchIndex index = new BatchIndex();
     private Zxid last;
+    private long lastBatchAt;
     private long end;
     private long filled;
 
@@ -89,6 +90,7 @@ final class Segment {
     void register(Batch batch, long position, long groupEnd) {
         index.offer(batch.previous(), position, groupEnd);
         last = batch.last();
+        lastBatchAt = position;
         end = position + batch.lengthBytes();
     }
 
@@ -157,6 +159,7 @@ final class Segment {
     void truncateAfter(Zxid to) throws IOException {
         end = to.equals(name.start()) ? 0 : endOf(to);
         last = to;
+        lastBatchAt = 0;
         file.setSize(end);
         file.sync();
         filled = end;
@@ -197,6 +200,11 @@ final class Segment {
     boolean wasTruncated() throws IOException {
         return end > 0
                 && (file.size() < end || Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0, name) == null);
+    }
+
+    /** Whether a copy has taken the file's name, and lacks the last batch. */
+    boolean wasReplaced(Disk disk) throws IOException {
+        return ReplacedFiles.lackWrite(disk, path, file, lastBatchAt, end);
     }
 
     void close() throws IOException {

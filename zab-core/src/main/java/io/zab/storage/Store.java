@@ -109,14 +109,9 @@ public interface Store extends AutoCloseable {
      */
     boolean exists() throws IOException;
 
-    /** Returns the files that the next start needs but that are absent or too short. Log thread. */
+    /** Returns the files that the next start needs but that are absent, too short, or copies that lack a later write. Log thread. */
     default List<String> lostFiles() throws IOException {
         return List.of();
-    }
-
-    /** Whether an open file has another key under its name. Some file systems change keys, so it proves no loss. Log thread. */
-    default boolean hasReplacedFiles() throws IOException {
-        return false;
     }
 
     /**

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,8 +74,45 @@ class LostFilesTest {
     @ParameterizedTest
     @MethodSource("openFiles")
     void openFileReplacedByCopyIsNotLost(String name) throws IOException {
+        replaceByCopy(name);
+        assertThat(store.lostFiles()).isEmpty();
+    }
+
+    private void replaceByCopy(String name) throws IOException {
         Path copy = Files.copy(data.resolve(name), data.resolve("copy"));
         Files.move(copy, data.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    @Test
+    void reportsReplacedMetaOnceItLacksAWrite() throws IOException {
+        replaceByCopy("meta");
+        promise(store, 2);
+        assertThat(store.lostFiles()).containsExactly("meta");
+    }
+
+    @Test
+    void completeSegmentThatWasReplacedIsNotLost() throws IOException {
+        replaceByCopy(OLD_SEGMENT);
+        append(store, batch(z(1, 2)));
+        assertThat(store.lostFiles()).isEmpty();
+    }
+
+    /** The copy is as long as the original, because a segment is preallocated. */
+    @Test
+    void reportsReplacedSegmentWhileItLacksAWrite(@TempDir Path other) throws IOException {
+        store.close();
+        data = other;
+        store = open(new FileDisk(data), 1 << 20);
+        promise(store, 1);
+        append(store, epoch(Zxid.NONE, 1));
+        String name = new SegmentName(Zxid.NONE, Meta.FIRST.generation()).path();
+        Path original = Files.createLink(data.resolve("original"), data.resolve(name));
+        replaceByCopy(name);
+        append(store, batch(z(1, 0)));
+        Files.write(data.resolve(name), new byte[(int) Files.size(original)], StandardOpenOption.APPEND);
+        assertThat(store.lostFiles()).containsExactly(name);
+
+        Files.move(original, data.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         assertThat(store.lostFiles()).isEmpty();
     }
 

@@ -26,6 +26,7 @@ public final class Control {
     private final VoterCandidates candidates;
     private final UnnamedWrites writes;
     private final NoteLinks links;
+    private final FileLosses losses;
     private final ChangeRelay relay;
     private final TransferRelay transfers;
     private final Resizer resizer;
@@ -54,6 +55,7 @@ public final class Control {
         this.now = now;
         this.payloadRequestedAt = now;
         this.links = new NoteLinks(effects);
+        this.losses = new FileLosses(settings.self(), links);
         this.relay = new ChangeRelay(links, effects);
         this.transfers = new TransferRelay(links, effects);
         this.resizer = new Resizer(settings, list, links, effects);
@@ -79,6 +81,16 @@ public final class Control {
         standing = next;
         links.sendToAll(new Note.OwnStanding(next));
         return true;
+    }
+
+    /** Reports whether this voter has lost files that its next start needs. */
+    public void setFilesLost(boolean lost) {
+        losses.update(lost, status.members());
+    }
+
+    /** Returns whether this leader could commit a write that no disk keeps. */
+    public boolean losesWrites(PeerId leader) {
+        return losses.losesWrites(leader);
     }
 
     /** Begins a round. In this status, a stalled node is not ready. A suspended one is, because activations need its replies. */
@@ -139,12 +151,14 @@ public final class Control {
                 new Note.Abilities((effects.carriesTimedPings() ? Note.Abilities.TIMED_PINGS : 0)
                         | (effects.wantsCommittedBatches() ? Note.Abilities.COMMITTED_BATCHES : 0)));
         links.send(peer, new Note.OwnStanding(standing));
+        losses.onLinkUp(peer);
         activations.onLinkUp(peer, now);
         requestPayloadLimit(peer);
     }
 
     public void linkDown(PeerId peer) {
         links.remove(peer);
+        losses.onLinkDown(peer);
         activations.onLinkDown(peer);
         candidates.forget(peer);
         relay.onLinkDown(peer);
@@ -166,6 +180,9 @@ public final class Control {
             if (current != null && current.number == link) {
                 current.standing = theirs.standing();
             }
+        } else if (note instanceof Note.FilesLost lost) {
+            losses.onNote(from, link, lost);
+            setFilesLost(losses.hasOwn());
         } else if (note instanceof Note.ListEdit edit) {
             resizer.onNote(from, link, edit);
         } else if (note instanceof Note.PayloadRequest request) {

@@ -26,6 +26,17 @@ public sealed interface Note {
     /** States the sender's standing, on each new link and after each change. */
     record OwnStanding(Standing standing) implements Note {}
 
+    /** States whether the sender has lost files of its data directory, after each change. A new link begins with none. */
+    record FilesLost(Extent extent) implements Note {
+        /** The order is that of the codes on the wire. */
+        public enum Extent {
+            NONE,
+            SENDER,
+            /** The sender and the voters that have reported a loss to it are a quorum. */
+            QUORUM
+        }
+    }
+
     /** Lists the sender's pending steps, and replaces its earlier list. */
     record PendingSteps(List<UpgradeStep> steps) implements Note {}
 

@@ -8,6 +8,7 @@ import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.Note.FailureAnswer.Finding;
+import io.zab.protocol.control.Note.FilesLost.Extent;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -33,6 +34,7 @@ final class NoteCodec {
     private static final int FINISH = 25;
     private static final int LIST_EDIT = 32;
     private static final int STANDING = 33;
+    private static final int FILES_LOST = 34;
     private static final int LAYOUT = 40;
     private static final int LEADER_APPLIED = 41;
     private static final int LEADER_LAGS = 42;
@@ -50,6 +52,7 @@ final class NoteCodec {
     private static final List<Note.Transfer.Step> STEPS = List.of(Note.Transfer.Step.values());
 
     private static final List<Finding> FINDINGS = List.of(Finding.values());
+    private static final List<Extent> EXTENTS = List.of(Extent.values());
     private static final List<Standing> STANDINGS = List.of(Standing.values());
 
     /** Keeps a note far below the transports' limit. */
@@ -116,6 +119,9 @@ final class NoteCodec {
             } else if (note instanceof Note.OwnStanding own) {
                 out.writeByte(STANDING);
                 out.writeByte(STANDINGS.indexOf(own.standing()));
+            } else if (note instanceof Note.FilesLost lost) {
+                out.writeByte(FILES_LOST);
+                out.writeByte(EXTENTS.indexOf(lost.extent()));
             } else if (note instanceof Note.Transfer transfer) {
                 writeHead(out, TRANSFER + STEPS.indexOf(transfer.step()), transfer.position());
                 out.writeInt(transfer.index());
@@ -176,6 +182,7 @@ final class NoteCodec {
             case FINISH -> new Note.Finish();
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
             case STANDING -> readStanding(in.readUnsignedByte());
+            case FILES_LOST -> readLoss(in.readUnsignedByte());
             case LAYOUT -> new Note.Layout(in.readUnsignedShort(), ByteBuffer.wrap(in.readAllBytes()));
             case TRANSFER, TRANSFER + 1, TRANSFER + 2, TRANSFER + 3 ->
                 new Note.Transfer(
@@ -202,6 +209,10 @@ final class NoteCodec {
 
     private static @Nullable Note readStanding(int code) {
         return code < STANDINGS.size() ? new Note.OwnStanding(STANDINGS.get(code)) : null;
+    }
+
+    private static @Nullable Note readLoss(int code) {
+        return code < EXTENTS.size() ? new Note.FilesLost(EXTENTS.get(code)) : null;
     }
 
     private static void writeSteps(DataOutputStream out, List<UpgradeStep> steps) throws IOException {

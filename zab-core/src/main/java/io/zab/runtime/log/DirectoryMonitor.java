@@ -5,6 +5,7 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Store;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the data directory is still locked and complete. Confined to the log thread. */
@@ -12,12 +13,16 @@ final class DirectoryMonitor {
     private static final int NAMES_MAX = 5;
     private static final String REMEDY =
             "If other nodes report the same, write a backup first. Otherwise restart this node, and it fetches the state from the others";
+    private static final String REMEDY_ALONE =
+            "It is the only voter, so write a backup before you stop it, and restore that backup into an empty directory";
 
     private final Store store;
+    private final BooleanSupplier isOnlyVoter;
     private final NodeLog log;
     private @Nullable String loss;
 
-    DirectoryMonitor(Store store, NodeLog log) {
+    DirectoryMonitor(Store store, BooleanSupplier isOnlyVoter, NodeLog log) {
+        this.isOnlyVoter = isOnlyVoter;
         this.store = store;
         this.log = log;
     }
@@ -45,11 +50,6 @@ final class DirectoryMonitor {
             if (loss != null) {
                 log.warnRateLimited(
                         "directory-gone", loss + ". Exclude the directory from clean-up and log rotation jobs");
-            } else if (store.hasReplacedFiles()) {
-                log.warnRateLimited(
-                        "directory-replaced",
-                        "open files of the data directory seem to have been replaced, so the next start may miss later writes. "
-                                + REMEDY);
             }
         } catch (IOException e) {
             // A failing disk is detected by writes, so this is only a warning.
@@ -68,8 +68,9 @@ final class DirectoryMonitor {
             what = "files of the data directory ("
                     + String.join(", ", lost.subList(0, Math.min(NAMES_MAX, lost.size())))
                     + (lost.size() > NAMES_MAX ? " and " + (lost.size() - NAMES_MAX) + " more" : "")
-                    + ") were deleted or truncated";
+                    + ") were deleted, truncated or replaced";
         }
-        return what + " while this node was running, so its data will be lost when it stops. " + REMEDY;
+        return what + " while this node was running, so its data will be lost when it stops. "
+                + (isOnlyVoter.getAsBoolean() ? REMEDY_ALONE : REMEDY);
     }
 }

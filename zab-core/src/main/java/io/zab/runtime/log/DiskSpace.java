@@ -8,6 +8,7 @@ import io.zab.runtime.support.RuntimeMark;
 import io.zab.storage.Store;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +32,17 @@ public final class DiskSpace {
     /** Confined to the log thread. */
     private boolean transferRequested;
 
+    private Consumer<Boolean> lossListener = _ -> {};
+
     public DiskSpace(Store store, long reserveBytes, NodeScope scope) {
         this.scope = scope;
         this.store = store;
         this.reserveBytes = reserveBytes;
+    }
+
+    /** While files are lost, the listener hears of it each second, and once when they are back. Call this before the log thread starts. */
+    public void reportLossTo(Consumer<Boolean> listener) {
+        lossListener = listener;
     }
 
     public DiskMeasurement latest() {
@@ -106,11 +114,19 @@ public final class DiskSpace {
         }
     }
 
+    boolean isOnlyVoter() {
+        return !scope.board().isObserver()
+                && scope.board().peer().members().voters().size() == 1;
+    }
+
     /** An observer's files hold no acknowledged write, so their loss changes nothing here. */
     void onFilesChecked(@Nullable String found) {
         String loss = scope.board().isObserver() ? null : found;
         boolean recovered = loss == null && latest.loss() != null;
         latest = new DiskMeasurement(latest.usableBytes(), latest.low(), loss);
+        if (loss != null || recovered) {
+            lossListener.accept(loss != null);
+        }
         if (loss != null) {
             requestTransfer();
         } else if (recovered) {

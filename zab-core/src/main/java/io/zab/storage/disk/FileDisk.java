@@ -117,6 +117,11 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public DiskFile peek(String name) throws IOException {
+        return new ChannelFile(FileChannel.open(root.resolve(name), StandardOpenOption.READ));
+    }
+
+    @Override
     public boolean isShorter(String name, long bytes) throws IOException {
         BasicFileAttributes attributes = attributes(root.resolve(name));
         return attributes != null && attributes.size() < bytes;

@@ -3,10 +3,13 @@ package io.zab.runtime.log;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.StorageLowException;
 import io.zab.Waits;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.runtime.Journal;
 import io.zab.runtime.NodeConfigs;
 import io.zab.runtime.NodeStarter;
 import io.zab.storage.Disk;
@@ -21,7 +24,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +51,8 @@ class DeletedFilesTest {
     private final InMemoryNetwork network = new InMemoryNetwork();
     private final List<ZabNode> nodes = new ArrayList<>();
     private final AtomicInteger checks = new AtomicInteger();
+    private final Map<Path, Path> moved = new HashMap<>();
+    private volatile boolean keysChange;
 
     @TempDir
     private Path root;
@@ -68,6 +75,9 @@ class DeletedFilesTest {
         return (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, args) -> {
                     checks.addAndGet(method.getName().equals("renewLock") ? 1 : 0);
+                    if (keysChange && method.getName().equals("isReplaced")) {
+                        return true;
+                    }
                     try {
                         return method.invoke(real, args);
                     } catch (InvocationTargetException e) {
@@ -151,28 +161,110 @@ class DeletedFilesTest {
     @Test
     void nodeWithoutItsDirectoryRejectsProposalsUntilItIsBack() throws Exception {
         ZabNode node = start(disk(1));
-        Path moved = Files.move(data(1), root.resolve("moved"));
+        Path elsewhere = Files.move(data(1), root.resolve("moved"));
         await("a refusal", () -> refusal(node) instanceof StorageLowException);
         node.admin().backup(root.resolve("backup"), WAIT).get(20, TimeUnit.SECONDS);
 
-        Files.createSymbolicLink(data(1), moved);
+        Files.createSymbolicLink(data(1), elsewhere);
 
         await("a write", () -> refusal(node) == null);
         assertThat(node.status().diskLow()).isFalse();
     }
 
     @Test
-    void filesThatWereReplacedByCopiesRejectNothing() throws Exception {
+    void copiesThatReplaceTheFilesRejectNothingUntilTheyLackAWrite() throws Exception {
         ZabNode node = start(disk(1));
+        awaitCheck();
         List<Path> files = new ArrayList<>(segments(1));
         files.add(data(1).resolve("meta"));
         for (Path file : files) {
             Files.move(Files.copy(file, root.resolve("copy")), file, StandardCopyOption.ATOMIC_MOVE);
         }
+        awaitCheck();
+        assertThat(refusal(node)).isNull();
 
         awaitCheck();
 
-        assertThat(refusal(node)).isNull();
+        assertThat(refusal(node)).isInstanceOf(StorageLowException.class).hasMessageContaining(".log");
+        assertThat(node.health().safeToRestart().reason())
+                .contains("replaced", "write a backup before you stop it")
+                .doesNotContain("restart");
+        node.admin().backup(root.resolve("backup"), WAIT).get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void fileSystemThatChangesItsKeysRejectsNothing() throws Exception {
+        keysChange = true;
+        ZabNode node = start(disk(1));
+
+        for (int round = 0; round < 2; round++) {
+            awaitCheck();
+            assertThat(refusal(node)).isNull();
+        }
+    }
+
+    private ZabNode join(int id, UnaryOperator<ZabNodeBuilder> role) {
+        ZabNode node = role.apply(ZabNode.builder().id(id))
+                .peers("1=a:1,2=b:1,3=c:1")
+                .dataDir(data(id))
+                .stateMachine(new Journal())
+                .transport(network.transport(id))
+                .start();
+        nodes.add(node);
+        return node;
+    }
+
+    private ZabNode startVotersAndAnObserver() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            join(id, UnaryOperator.identity());
+        }
+        ZabNode observer = join(4, ZabNodeBuilder::observer);
+        for (ZabNode node : nodes) {
+            node.awaitReady(WAIT);
+        }
+        assertThat(refusal(observer)).isNull();
+        return observer;
+    }
+
+    private void moveLogAway(int id) throws Exception {
+        for (Path segment : segments(id)) {
+            moved.put(segment, Files.move(segment, root.resolve("segment-" + moved.size())));
+        }
+        await("the loss at node " + id, () -> nodes.get(id - 1).status().diskLow());
+    }
+
+    @Test
+    void observersCannotWriteWhileAllVotersLackTheirLogs() throws Exception {
+        ZabNode observer = startVotersAndAnObserver();
+        for (int id = 1; id <= 3; id++) {
+            moveLogAway(id);
+        }
+
+        await("a refusal", () -> refusal(observer) instanceof StorageLowException);
+        assertThat(observer.read(() -> "read").get(20, TimeUnit.SECONDS)).isEqualTo("read");
+        nodes.getFirst().admin().backup(root.resolve("backup"), WAIT).get(20, TimeUnit.SECONDS);
+        assertThat(refusal(join(5, ZabNodeBuilder::observer)))
+                .as("a write that was queued before the observer had a leader")
+                .isInstanceOf(StorageLowException.class);
+
+        for (var segment : moved.entrySet()) {
+            Files.move(segment.getValue(), segment.getKey());
+        }
+        await("a write", () -> refusal(observer) == null);
+    }
+
+    @Test
+    void leaderThatAloneLacksItsLogFailsNoWriteOfAnotherNode() throws Exception {
+        ZabNode observer = startVotersAndAnObserver();
+        int id = observer.status().leader().value();
+        moveLogAway(id);
+        await("another leader", () -> nodes.get(id - 1).status().role() == Role.FOLLOWING);
+        await("that leader at the observer", () -> refusal(observer) == null);
+
+        observer.moveLeadership(PeerId.of(id)).get(20, TimeUnit.SECONDS);
+
+        assertThat(refusal(observer)).isNull();
+        assertThat(refusal(nodes.get(id % 3))).isNull();
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A state machine's state at one moment, for comparisons. Create it on the thread that owns the state machine. */
 public final class CapturedState {
     static final String FIELD_ADVICE =
-            " (only if that is not replicated state, mark the field as transient or override replicaDigest())";
+            " (only if that is not replicated state, mark the field as transient, or leave it out of a StateDigest.of(...) that replicaDigest() returns)";
 
     /** How {@link io.zab.DatabaseFiles} begins. The testkit wraps views, so their class does not show. */
     private static final byte[] FILES = {(byte) 0x89, 'z', 'a', 'b', 'F', 'I', 'L'};
@@ -160,7 +160,7 @@ public final class CapturedState {
         // Only the snapshots show the state in unreadable fields. A hash table may write it in any order.
         return fields.isComplete() || hasSameRows(other)
                 ? null
-                : "the snapshots differ in more than their order (if equal states can do that, override replicaDigest())";
+                : "the snapshots differ in more than their order (if equal states can do that, let replicaDigest() return a StateDigest.of(...) that writes them alike)";
     }
 
     /** Describes a linked map or set whose other order shows in the snapshots. That is legal if nothing uses the order. */
