@@ -27,7 +27,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
     private final Bounds bounds;
     private final BooleanSupplier isBehind;
 
-    /** The keys are the sockets' channels, which a TLS end point shares. */
+    /** The keys are the sockets' channels. */
     private final Map<Object, Slot> open = new HashMap<>();
 
     // The idle connections, oldest first.
@@ -88,7 +88,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
     }
 
     synchronized void onOpened(EndPoint socket) {
-        Slot slot = open.get(socket.getTransport());
+        Slot slot = slotOf(socket);
         if (slot != null) {
             slot.socket = socket;
             slot.idleSinceNanos = System.nanoTime();
@@ -97,7 +97,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
 
     /** Makes the connection the newest idle one. */
     synchronized void markIdle(EndPoint endPoint, boolean showsToken) {
-        Slot slot = open.get(endPoint.getTransport());
+        Slot slot = slotOf(endPoint);
         if (slot != null) {
             idleLike(slot).remove(slot);
             slot.hasShownToken |= showsToken;
@@ -108,7 +108,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
 
     /** Keeps the connection open until {@link #markIdle}. Returns false if it is closed, so its request must not run. */
     synchronized boolean markBusy(EndPoint endPoint) {
-        Slot slot = open.get(endPoint.getTransport());
+        Slot slot = slotOf(endPoint);
         if (slot == null) {
             return false;
         }
@@ -118,7 +118,7 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
 
     /** Returns whether the response should end its connection. Clients that never pause would otherwise keep all of them. */
     synchronized boolean shouldYield(EndPoint endPoint) {
-        Slot slot = open.get(endPoint.getTransport());
+        Slot slot = slotOf(endPoint);
         return isFull() && slot != null && (!slot.hasShownToken || tokensCrowdOut());
     }
 
@@ -138,6 +138,11 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
             idleLike(slot).remove(slot);
             notifyAll();
         }
+    }
+
+    private @Nullable Slot slotOf(EndPoint endPoint) {
+        EndPoint socket = endPoint instanceof EndPoint.Wrapper tls ? tls.unwrap() : endPoint;
+        return open.get(socket.getTransport());
     }
 
     private SequencedSet<Slot> idleLike(Slot slot) {
