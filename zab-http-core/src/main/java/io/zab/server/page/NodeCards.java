@@ -2,6 +2,7 @@ package io.zab.server.page;
 
 import io.zab.ReplicaComparison;
 import io.zab.Role;
+import io.zab.embedded.internal.admin.Quorum;
 import io.zab.server.page.PageState.Card;
 import io.zab.server.page.PageState.Condition;
 import io.zab.server.page.PageState.Lag;
@@ -68,6 +69,11 @@ public final class NodeCards {
                 ? "It does not follow this node yet."
                 : "This node cannot know its role, epoch or lag.";
         return Card.of(peer.id(), Condition.CONNECTED, null, null, note);
+    }
+
+    /** A node cannot tell whether the others are down, or are serving beyond a broken network. */
+    static Summary withoutQuorum(NodeReport report, String shortage) {
+        return new Summary(Tone.BAD, Quorum.MISSING + ":", shortage + ". This is what node " + report.id() + " sees.");
     }
 
     static Summary summary(NodeReport report, @Nullable ReplicaComparison replicas) {

@@ -54,6 +54,8 @@ public final class PageRoutes implements RouteTable {
                         "failover.js",
                         "recipes.js",
                         "console.js",
+                        "actions.js",
+                        "focus.js",
                         "views.js",
                         "memory.js",
                         "dialog.js",

@@ -1,6 +1,7 @@
 package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.node.console.Audit;
 import io.zab.recipes.internal.node.console.Operations;
 import io.zab.recipes.internal.node.console.StateReader;
 import io.zab.server.http.Inputs;
@@ -29,6 +30,7 @@ final class Call {
     private final long deadline;
     private final Set<String> known = new LinkedHashSet<>(List.of("timeout"));
     private boolean usesBody;
+    private @Nullable String intent;
 
     /** Creates a call. {@code variables} are the percent-encoded variable parts of the path. */
     Call(Request request, List<String> variables, Executor threads) {
@@ -115,6 +117,18 @@ final class Call {
     /** Returns the operations, which log this call's client as their actor. */
     Operations operations(Coordination zab) {
         return new Operations(zab, request.actor());
+    }
+
+    /** Names the operator's action that this call asks for, so that it is audited even if it never starts. */
+    void intends(String action) {
+        intent = action;
+    }
+
+    /** Records that the {@linkplain #intends intended} action has not started, and never will. */
+    void auditRefusal() {
+        if (intent != null) {
+            new Audit(request.actor()).log(intent, "not applied");
+        }
     }
 
     Duration timeout() {

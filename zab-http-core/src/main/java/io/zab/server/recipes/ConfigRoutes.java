@@ -6,7 +6,9 @@ import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.node.console.ActionNames;
 import io.zab.recipes.internal.node.console.Operations;
+import io.zab.recipes.internal.node.console.OperatorAction;
 import io.zab.recipes.internal.process.config.ViewWatcher;
 import io.zab.server.http.Need;
 import io.zab.server.http.Response;
@@ -60,6 +62,7 @@ final class ConfigRoutes {
         String key = call.name(0, "key");
         long seen = condition(call);
         byte[] value = call.body();
+        call.intends(ActionNames.of(OperatorAction.SET, key, seen));
         return () -> call.inTime(call.operations(zab).put(key, seen, value))
                 .thenApply(written -> written.warning() == null
                         ? Call.ok("revision", Json.large(written.revision()))
@@ -69,6 +72,7 @@ final class ConfigRoutes {
     private Action delete(Call call) {
         String key = call.name(0, "key");
         long seen = condition(call);
+        call.intends(ActionNames.delete(key));
         return () -> call.inTime(call.operations(zab).delete(key, seen))
                 .thenApply(revision -> Call.ok("existed", revision != 0));
     }
@@ -98,6 +102,7 @@ final class ConfigRoutes {
         String key = call.name(0, "key");
         long to = call.number("to", ABSENT, 1, Long.MAX_VALUE);
         long seen = condition(call);
+        call.intends(ActionNames.rollback(key, to));
         return () -> call.inTime(call.operations(zab).rollback(key, seen, to))
                 .thenApply(revision -> Call.ok("revision", Json.large(revision)));
     }

@@ -2,11 +2,13 @@ package io.zab.server.recipes;
 
 import io.zab.embedded.internal.Key;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.node.console.ActionNames;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.recipes.internal.node.console.Operations;
 import io.zab.recipes.internal.node.console.OperatorAction;
 import io.zab.recipes.internal.node.console.Purge;
 import io.zab.server.http.Gate;
+import io.zab.server.http.Keys;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -33,6 +35,7 @@ final class ConsoleRoutes {
         routes.add(RecipeRoute.of("GET", "/console/{list}", Need.READ, this::list));
         routes.add(RecipeRoute.of("POST", "/console/purge/{kind}", Need.ADMIN, this::purge));
         routes.add(RecipeRoute.of("GET", "/console/purge/{kind}", Need.READ, this::preview));
+        routes.add(RecipeRoute.of("POST", "/console/delete", Need.WRITE, this::delete));
         for (OperatorAction action : OperatorAction.values()) {
             routes.add(RecipeRoute.of("POST", "/console/" + action, need(action), call -> perform(action, call)));
         }
@@ -102,8 +105,19 @@ final class ConsoleRoutes {
         if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), body)) {
             throw new Rejection(400, "The body is not UTF-8. Write a binary value with PUT /config/keys/{key}");
         }
+        call.intends(ActionNames.of(action, name, seen, to, value, filter));
         return () -> call.inTime(call.operations(zab).perform(action, name, seen, to, value, filter))
                 .thenApply(done -> Response.json(200, Operations.response(name, done)));
+    }
+
+    private Action delete(Call call) {
+        String key = Keys.checked("name", call.text("name"));
+        long seen = call.number("seen", Operations.ABSENT, 1, Long.MAX_VALUE);
+        if (seen == Operations.ABSENT) {
+            throw new Rejection(400, "The parameter \"seen\" is missing; use the key's revision");
+        }
+        call.intends(ActionNames.delete(key));
+        return () -> call.inTime(call.operations(zab).delete(key, seen)).thenApply(_ -> Call.ok("name", key));
     }
 
     private static Purge selection(Call call) {
@@ -119,6 +133,7 @@ final class ConsoleRoutes {
     private Action purge(Call call) {
         Purge purge = selection(call);
         long seen = call.number("seen", Operations.ABSENT, 0, Long.MAX_VALUE);
+        call.intends(ActionNames.of(purge));
         return () -> call.inTime(call.operations(zab).purge(purge, seen)).thenApply(count -> Call.ok("count", count));
     }
 }

@@ -1,6 +1,8 @@
 package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.node.console.ActionNames;
+import io.zab.recipes.internal.node.console.OperatorAction;
 import io.zab.recipes.internal.state.lock.LingeringHolds.Linger;
 import io.zab.recipes.lock.Holder;
 import io.zab.server.http.Need;
@@ -38,6 +40,7 @@ final class HoldRoutes {
     private Action release(Call call) {
         String name = call.name(0, "name");
         long token = call.id(1);
+        call.intends(ActionNames.of(OperatorAction.RELEASE, name, token));
         return () -> call.inTime(call.operations(zab).release(name, token))
                 .thenApply(release -> Call.ok("released", release.ended(), "lingerMillis", release.lingerMillis()));
     }

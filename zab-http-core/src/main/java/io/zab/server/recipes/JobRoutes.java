@@ -2,6 +2,7 @@ package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
+import io.zab.recipes.internal.node.console.ActionNames;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.recipes.internal.node.console.Operations;
 import io.zab.recipes.internal.node.console.OperatorAction;
@@ -51,6 +52,7 @@ final class JobRoutes {
 
     private Action control(Call call, OperatorAction action) {
         String name = call.name(0, "job name");
+        call.intends(ActionNames.of(action, name, Operations.ABSENT));
         return () -> call.inTime(call.operations(zab).perform(action, name, Operations.ABSENT, Operations.ABSENT, null))
                 .thenApply(done -> Call.ok("job", name));
     }
@@ -58,6 +60,7 @@ final class JobRoutes {
     private Action release(Call call) {
         String name = call.name(0, "job name");
         long token = call.id(1);
+        call.intends(ActionNames.of(OperatorAction.END, name, token));
         return () -> call.inTime(call.operations(zab).endRun(name, token))
                 .thenApply(released -> Call.ok("released", released));
     }

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.node.console.ActionNames;
 import io.zab.recipes.internal.node.console.Operations;
 import io.zab.recipes.internal.node.console.OperatorAction;
 import io.zab.recipes.internal.node.console.Payload;
@@ -228,6 +229,7 @@ final class QueueRoutes {
     private Action changeDeadLetter(Call call, OperatorAction action) {
         String name = name(call);
         long id = call.id(1);
+        call.intends(ActionNames.of(action, name, id));
         return () -> call.inTime(call.operations(zab).perform(action, name, id, Operations.ABSENT, null))
                 .thenApply(done -> Call.ok("id", Json.large(id)));
     }

@@ -1,11 +1,13 @@
 package io.zab.server.recipes;
 
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.Quorum;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.node.console.Audit;
 import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.node.console.RefusedException;
 import io.zab.server.http.Gate;
@@ -15,10 +17,10 @@ import io.zab.server.http.Response;
 import io.zab.server.http.Route;
 import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
@@ -131,21 +133,34 @@ public final class RecipeRoutes implements RouteTable {
      * it, the client learns that nothing happened and can try another node.
      */
     private CompletableFuture<Void> confirmQuorum(Call call) {
-        return node.read(() -> zab.mount().activeVersion() > 0, call.timeout()).thenAccept(active -> {
-            if (!active) {
-                throw new Rejection(
-                        503,
-                        "The recipes are not active yet. They become active once every node has run with a version"
-                                + " that has them");
-            }
-        });
+        // The console's long timeouts are meant for its batches. A program may want to wait out an outage.
+        Duration outageWait = call.request().path().startsWith("/console/") ? Quorum.OUTAGE_WAIT : call.timeout();
+        return Quorum.confirm(node, call.timeout(), outageWait)
+                .thenRun(() -> {
+                    if (zab.mount().activeVersion() == 0) {
+                        throw new Rejection(
+                                503,
+                                "The recipes are not active yet. They become active once every node has run with a version"
+                                        + " that has them");
+                    }
+                })
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        call.auditRefusal();
+                    }
+                });
     }
 
-    private static Response failure(Throwable thrown, boolean write, Gate.@Nullable Token token) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    private Response failure(Throwable thrown, boolean write, Gate.@Nullable Token token) {
+        Throwable cause = Audit.cause(thrown);
         if (cause instanceof TimeoutException) {
-            return error(504, "The cluster did not answer within the timeout", write ? "unknown" : null);
+            String shortage = Quorum.shortage(node);
+            return error(
+                    504,
+                    shortage == null
+                            ? "The cluster did not answer within the timeout"
+                            : Quorum.MISSING + ": " + shortage,
+                    write ? "unknown" : null);
         }
         int status = notAppliedStatus(cause);
         String message = String.valueOf(cause.getMessage());

@@ -1,13 +1,13 @@
 // The operator's console: shows one page of the list that the address names, and sends actions.
+import {post, read, readList, report} from './actions.js';
 import {button} from './dialog.js';
-import {byId, count, element, name, onPress, setText, table, update} from './dom.js';
-import {authorization, setToken} from './token.js';
+import {byId, clock, count, element, exact, nodeTime, onPress, setText, table, update} from './dom.js';
+import {restoreFocus} from './focus.js';
+import {authorization, signOut} from './token.js';
 import {createViews} from './views.js';
 
 const POLL_MILLIS = 2000;
 const TYPING_MILLIS = 150;
-const READ_MILLIS = 5000;
-const ACTION_MILLIS = 60000;
 const RELATIVE = new Intl.RelativeTimeFormat('en');
 const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60]];
 
@@ -20,59 +20,22 @@ let cursors = [''];
 let nextCursor = null;
 let denied = {};
 let rows = new Map();
-// Identifies the latest request, so that a slow answer cannot replace a newer one.
-let generation = 0;
+// Ends the latest request, so that a slow answer cannot replace a newer one.
+let reading = new AbortController();
 let timer;
+// The node's time at which the list was read, or null if it has not been.
+let readAt = null;
+// Why the last read failed, and why the header says that none can succeed. Each is empty otherwise.
+let readFailure = '';
+let outage = '';
 
-async function request(method, path, parameters, timeout, body) {
-  const query = Object.entries({...parameters, timeout}).map(([key, value]) => `${key}=${encodeURIComponent(value)}`);
-  const unknown = method === 'GET' ? '' : ' The action may still take effect.';
-  const options = {method, body, headers: authorization(), signal: AbortSignal.timeout(timeout + READ_MILLIS)};
-  let response, answer;
-  try {
-    response = await fetch(`console/${path}?${query.join('&')}`, options);
-    answer = await response.json();
-  } catch {
-    throw new Error(`The node did not answer.${unknown}`);
-  }
-  if (!response.ok) {
-    const failure = new Error(`${answer.error}.${answer.outcome === 'unknown' ? unknown : ''}`);
-    throw Object.assign(failure, {status: response.status});
-  }
-  return answer;
-}
-
-function read(path, parameters) {
-  return request('GET', path, parameters, READ_MILLIS);
-}
-
-function report(tone, ...text) {
-  byId('console-result').dataset.tone = tone;
-  byId('console-result').replaceChildren(...text);
-}
-
-async function send(action, parameters, body) {
-  report('');
-  try {
-    const answer = await request('POST', action, parameters, ACTION_MILLIS, body);
-    if (answer.warning) {
-      report('WARNING', 'Saved ', name(parameters.name), `. ${answer.warning}.`);
-    } else if ('count' in answer) {
-      report('GOOD', `Done: ${action === 'redrive-all' ? 'redrove' : 'deleted'} ${count(answer.count)}`);
-    } else {
-      report('GOOD', `Done: ${action} `, name(parameters.name));
-    }
-  } catch (failure) {
-    // Its dialog may have been closed meanwhile.
-    report('BAD', failure.message);
-    throw failure;
-  } finally {
-    refreshIn(TYPING_MILLIS);
-  }
+function send(action, parameters, description) {
+  return post(`console/${action}`, parameters, description).finally(() => refreshIn(TYPING_MILLIS));
 }
 
 function control(label, action, handler, destroys) {
-  const run = () => Promise.resolve(handler()).catch(failure => report('BAD', failure.message));
+  const run = () => Promise.resolve(handler())
+      .catch(failure => failure.reported || report('BAD', `Not done: ${label}. ${failure.message}`));
   const created = button(label, run, destroys ? 'danger' : '');
   created.dataset.operation = action;
   created.ariaDisabled = String(action in denied);
@@ -81,7 +44,7 @@ function control(label, action, handler, destroys) {
 }
 
 function relative(iso) {
-  const seconds = (Date.parse(iso) - Date.now()) / 1000;
+  const seconds = (Date.parse(iso) - nodeTime()) / 1000;
   const [unit, length] = UNITS.find(([, each]) => Math.abs(seconds) >= 2 * each) ?? ['second', 1];
   return RELATIVE.format(Math.trunc(seconds / length), unit);
 }
@@ -95,7 +58,6 @@ function showRows(view, entries) {
     // Shared holds can have one token.
     const id = rows.has(view.id(entry)) ? rows.size : view.id(entry);
     const row = old.get(id) ?? element('tr');
-    const focused = row.contains(document.activeElement) && document.activeElement.dataset.operation;
     old.delete(id);
     rows.set(id, row);
     update(row, [entry, denied], () => {
@@ -105,7 +67,6 @@ function showRows(view, entries) {
       view.headings.forEach((heading, i) => cells[i].dataset.heading = heading);
       return cells;
     });
-    row.querySelector(`[data-operation=${focused}]`)?.focus({preventScroll: true});
   }
   old.forEach(row => row.remove());
   [...rows.values()].forEach((row, i) => body.children[i] === row || body.insertBefore(row, body.children[i] ?? null));
@@ -114,7 +75,9 @@ function showRows(view, entries) {
 
 function showPage(page) {
   const view = views[list];
-  denied = page.denied;
+  readAt = nodeTime();
+  // Deleting a setting needs the same right as changing it.
+  denied = {...page.denied, ...page.denied.set && {delete: page.denied.set}};
   nextCursor = page.cursor;
   showRows(view, page.entries);
   update(byId('console-gauges'), [address, page.budget, page.entries.map(view.id)],
@@ -130,33 +93,44 @@ function showPage(page) {
   setText(byId('console-range'), `Page ${cursors.length} · ${page.entries.length} of ${count(page.total)} entries`);
   byId('previous').ariaDisabled = String(cursors.length === 1);
   byId('next').ariaDisabled = String(nextCursor === null);
+  restoreFocus();
 }
 
-async function readPage(view) {
+function showAge() {
+  const reason = outage || readFailure;
+  const age = readAt === null ? 'The list cannot be loaded.' : `The list is old: it shows the state of ${clock(readAt)}.`;
+  setText(byId('console-problem'), reason && `${age} ${reason}`);
+  byId('console').classList.toggle('stale', reason !== '');
+}
+
+async function readPage(view, signal) {
   const parameters = {name: target, filter: byId('filter').value, after: cursors.at(-1)};
-  const [page, budget] = await Promise.all([read(view.source ?? list, parameters), view.gauges && read('budget', {})]);
+  const [page, budget] =
+    await Promise.all([readList(view.source ?? list, parameters, signal), view.gauges && readList('budget', {}, signal)]);
   return {...page, budget};
 }
 
-async function refresh(mine) {
-  const page = await readPage(views[list]).catch(failure => ({failure}));
-  if (mine !== generation) {
+async function refresh(signal) {
+  const page = await readPage(views[list], signal).catch(failure => ({failure}));
+  if (signal.aborted) {
     return;
   }
   refreshIn(POLL_MILLIS);
-  setText(byId('console-problem'), page.failure ? `The list is not up to date. ${page.failure.message}` : '');
+  readFailure = page.failure?.message ?? '';
   if (page.entries?.length === 0 && cursors.length > 1) {
     turnTo(cursors.slice(0, -1));
   } else if (!page.failure) {
     showPage(page);
   }
+  showAge();
 }
 
 function refreshIn(millis) {
-  const mine = ++generation;
+  reading.abort();
+  reading = new AbortController();
   clearTimeout(timer);
   if (list !== null) {
-    timer = setTimeout(() => document.hidden ? refreshIn(POLL_MILLIS) : refresh(mine), millis);
+    timer = setTimeout(() => document.hidden ? refreshIn(POLL_MILLIS) : refresh(reading.signal), millis);
   }
 }
 
@@ -176,34 +150,38 @@ function open() {
   }
   if (view) {
     rows.clear();
-    byId('console-title').replaceChildren(view.title, name(target));
+    byId('console-title').replaceChildren(view.title, exact(target));
     byId('console-list').replaceChildren(table([...view.headings, ''], []));
     ['tools', 'gauges'].forEach(part => update(byId(`console-${part}`), null, () => []));
-    ['result', 'problem', 'range'].forEach(part => setText(byId(`console-${part}`), ''));
+    readAt = null;
+    readFailure = '';
+    setText(byId('console-range'), '');
     setText(byId('console-empty'), 'Loading…');
     Object.assign(byId('filter'), {value: '', hidden: !view.filter, placeholder: `Filter by ${view.filter}`});
   }
   turnTo(['']);
 }
 
-/** Shows the tabs if the console is available. Returns whether one of its lists is open. */
-export function showConsole(available) {
+/** Shows the tabs if the console is available. problem says why the node serves no list. Returns whether a list is open. */
+export function showConsole(available, problem = '') {
   const wanted = available ? location.hash : '';
   if (wanted !== address) {
     address = wanted;
     open();
   }
+  if (outage && !problem) {
+    // The list stays old until it has been read again.
+    readFailure = 'Loading it again.';
+    refreshIn(0);
+  }
+  outage = problem;
+  showAge();
   byId('tabs').hidden = !available;
   byId('console').hidden = list === null;
   return list !== null;
 }
 
-addEventListener('hashchange', () => {
-  if (!byId('tabs').hidden) {
-    document.querySelector('main').hidden = showConsole(true);
-  }
-});
 byId('filter').oninput = () => turnTo([''], TYPING_MILLIS);
 onPress(byId('previous'), () => turnTo(cursors.slice(0, -1)));
 onPress(byId('next'), () => turnTo([...cursors, nextCursor]));
-onPress(byId('console-denied').lastElementChild, () => setToken(''));
+onPress(byId('console-denied').lastElementChild, signOut);

@@ -8,6 +8,9 @@ export function button(label, action, className = '') {
   return created;
 }
 
+// A dialog belongs to the list that opened it.
+addEventListener('hashchange', () => document.querySelectorAll('dialog').forEach(dialog => dialog.close()));
+
 /** Shows the content. With a verb, it offers to run the action, and stays open if that fails. */
 export function showDialog(title, content, {verb, action, destroys} = {}) {
   const problem = element('p', 'problem');
@@ -17,11 +20,17 @@ export function showDialog(title, content, {verb, action, destroys} = {}) {
   const dialog = element('dialog', 'panel', element('h2', '', ...title), ...content, problem, buttons);
   dialog.ariaLabel = dialog.firstChild.textContent;
   if (verb) {
-    buttons.append(button(verb, async () => {
+    const confirm = button(verb, async () => {
       // A request that was sent cannot be cancelled.
       setText(cancel, 'Close');
-      await action().then(() => dialog.close(), failure => setText(problem, failure.message));
-    }, destroys ? 'confirm danger' : 'confirm'));
+      setText(problem, '');
+      await action().then(() => dialog.close(), failure => {
+        setText(problem, failure.message);
+        // The operator must see the list first: a second release, for example, would also end the lock's lingering.
+        confirm.ariaDisabled = String(Boolean(destroys && failure.unknown));
+      });
+    }, destroys ? 'confirm danger' : 'confirm');
+    buttons.append(confirm);
   }
   dialog.onclose = () => dialog.remove();
   document.body.append(dialog);

@@ -25,6 +25,44 @@ export function setText(target, text) {
   }
 }
 
+const DOUBLE_MILLIS = 500;
+const DOUBLE_PIXELS = 16;
+let lastClick = null;
+let lastKey = null;
+
+/** A click that no pointer made has no position, so it gets its button's. */
+const positionOf = event => event.detail > 0 ? event : event.target.getBoundingClientRect();
+
+const isNear = (a, b) => Math.hypot(a.x - b.x, a.y - b.y) < DOUBLE_PIXELS;
+
+/** Only turning pages is meant to be repeated quickly. */
+const actsOnce = target => target.matches('button:not(#previous, #next)');
+
+// The second half of a double click may hit another button, because the first has changed the page. So these listeners
+// compare times and positions, and not buttons.
+addEventListener('click', event => {
+  const {x, y} = positionOf(event);
+  const soon = lastClick !== null && event.timeStamp - lastClick.at < DOUBLE_MILLIS && isNear(lastClick, {x, y});
+  lastClick = {x, y, at: event.timeStamp};
+  if ((soon || event.detail > 1) && actsOnce(event.target)) {
+    event.stopPropagation();
+  }
+}, {capture: true});
+
+addEventListener('pointermove', event => {
+  if (lastClick !== null && !isNear(lastClick, event)) {
+    lastClick = null;
+  }
+});
+
+addEventListener('keydown', event => {
+  const soon = event.key === lastKey?.key && event.timeStamp - lastKey.timeStamp < DOUBLE_MILLIS;
+  lastKey = event;
+  if ((soon || event.repeat) && ['Enter', ' '].includes(event.key) && actsOnce(event.target)) {
+    event.preventDefault();
+  }
+});
+
 /** Runs action when the button is pressed, unless it is disabled or its last action has not ended. */
 export function onPress(button, action) {
   button.onclick = async () => {
@@ -53,6 +91,13 @@ export function update(target, data, build) {
 /** Isolates a user's name, so that right-to-left characters in it do not reorder the surrounding text. */
 export const name = text => element('bdi', '', text);
 
+const INVISIBLE = /^ +| +$| {2,}|[^\S ]|[\p{Cc}\u200b\u2060]/gu;
+
+const mark = character => character === ' ' ? '␣' : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** Like name(), and shows the blanks that would make two names look alike. */
+export const exact = text => name(text.replace(INVISIBLE, found => [...found].map(mark).join('')));
+
 export const empty = text => element('p', 'empty', text);
 
 export const count = number => number.toLocaleString('en', {maximumFractionDigits: 0});
@@ -61,9 +106,19 @@ export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 
 
 export const lagText = ({records, atLeast}) => `${atLeast ? '≥ ' : ''}${plural(records, 'record')}`;
 
+let clockOffset = 0;
+
+export const setNodeTime = millis => clockOffset = millis - Date.now();
+
+/** Returns the time on the node's clock. The browser's clock may be wrong. */
+export const nodeTime = () => Date.now() + clockOffset;
+
 export const clock = millis => new Date(millis).toLocaleTimeString('en-GB');
 
 export function duration(millis) {
+  if (millis >= 120000) {
+    return `${count(Math.floor(millis / 60000))} min ${Math.floor(millis % 60000 / 1000)} s`;
+  }
   if (millis >= 1000) {
     return `${Number((millis / 1000).toFixed(millis < 10000 ? 2 : 0))} s`;
   }

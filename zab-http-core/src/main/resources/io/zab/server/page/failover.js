@@ -91,10 +91,12 @@ function lanes(failover) {
 
 function summary(failover, self) {
   const time = element('b', '', duration(failover.millis));
-  const leader = `${clock(failover.at)}: node ${failover.leader} took over in epoch ${failover.epoch}. `;
+  const [began, ended] = [clock(failover.at), clock(failover.at + failover.millis)];
+  const leader = `Node ${failover.leader} took over in epoch ${failover.epoch}`;
   return self === null
-      ? [leader, 'The failover took ', time, '.']
-      : [leader, 'This node served again ', time, ' after it noticed. It knows only its own steps.'];
+      ? [`It began at ${began}. ${leader} at ${ended}. The failover took `, time, '.']
+      : [`This node stopped serving at ${began}, and served again at ${ended}, after `, time,
+        `. ${leader}. This node knows only its own steps.`];
 }
 
 export function showFailover({failover, self}) {

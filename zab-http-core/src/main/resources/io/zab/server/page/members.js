@@ -1,7 +1,7 @@
 // The voters, a change in progress, and the observers. Observers get a chip each, because there may be over a hundred.
+import {post} from './actions.js';
 import {showDialog} from './dialog.js';
 import {byId, element, lagText, onPress, plural, setText, update} from './dom.js';
-import {authorization} from './token.js';
 
 const FINISH_MILLIS = 15000;
 
@@ -42,21 +42,12 @@ function chip({id, lag}, self) {
   return created;
 }
 
-async function finishUpgrade() {
-  const options = {method: 'POST', headers: authorization(), signal: AbortSignal.timeout(2 * FINISH_MILLIS)};
-  const response = await fetch(`upgrade/finish?timeout=${FINISH_MILLIS}`, options).catch(() => null);
-  if (!response?.ok) {
-    const answer = await response?.json().catch(() => null);
-    throw new Error(answer?.error ?? 'The node did not answer. The action may still take effect.');
-  }
-}
-
 export function showUpgrade(steps) {
   byId('upgrade').hidden = steps.length === 0;
   update(byId('upgrade-steps'), steps, () => steps.map(step => element('li', '', step)));
   onPress(byId('finish-upgrade'), () => showDialog(['Finish the upgrade?'],
       [element('p', '', 'This cannot be undone. Nodes and services of the earlier release will no longer start.')],
-      {verb: 'Finish', action: finishUpgrade, destroys: true}));
+      {verb: 'Finish', destroys: true, action: () => post('upgrade/finish', {}, {what: ['finish the upgrade'], timeout: FINISH_MILLIS})}));
 }
 
 export function showMembers(state, members, act) {

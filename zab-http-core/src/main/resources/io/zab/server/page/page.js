@@ -1,23 +1,26 @@
 // Polls the server for the state of the cluster and shows it. A node and the demo serve the same page.
-import {byId, clock, setText} from './dom.js';
+import {byId, clock, setNodeTime, setText} from './dom.js';
 import {showCharts} from './charts.js';
 import {showConsole} from './console.js';
 import {showFailover} from './failover.js';
 import {showMembers, showUpgrade} from './members.js';
 import {showNodes} from './nodes.js';
 import {showRecipes} from './recipes.js';
-import {authorization, refusal, showSignIn} from './token.js';
+import {authorization, showSignIn} from './token.js';
 import {showZookeeper} from './zookeeper.js';
 
 const POLL_MILLIS = 250;
 const POLL_TIMEOUT_MILLIS = 4000;
 const ACTION_TIMEOUT_MILLIS = 30000;
 const ERROR_MILLIS = 10000;
+const NO_QUORUM = 'No quorum:';
 
 const main = document.querySelector('main');
 // One callback for each action that has been answered, but whose result the page does not show yet.
 const answered = [];
+// The last state and members that the server has sent, and whether it answered the last poll.
 let last = null;
+let reachable = false;
 let errorTimer;
 
 function showSummary({tone, title, detail}) {
@@ -27,15 +30,27 @@ function showSummary({tone, title, detail}) {
   setText(summary.lastElementChild, detail);
 }
 
-function show(state, members) {
-  const subject = state.self === null ? 'live demo' : `node ${state.self} of cluster ${state.cluster}`;
+function showSubject({self, cluster}) {
+  const subject = self === null ? 'live demo' : `node ${self} of cluster ${cluster}`;
   document.title = `zab ${subject}`;
   setText(byId('subject'), subject);
-  showSignIn(false);
+}
+
+/** Shows the last state in the tab that the address names. */
+function show() {
+  const {state, members} = last;
+  const summary = reachable ? state.summary : {
+    tone: 'BAD',
+    title: state.self === null ? 'Demo unreachable' : 'Node unreachable',
+    detail: `The page shows the state of ${clock(state.now)} and keeps trying.`,
+  };
+  showSubject(state);
+  showSignIn(null);
+  showSummary(summary);
   // Only a node that runs the recipes has the console's routes.
-  main.hidden = showConsole(state.self !== null && !state.zookeeper);
-  main.classList.remove('stale');
-  showSummary(state.summary);
+  main.hidden = showConsole(state.self !== null && !state.zookeeper,
+      !reachable ? 'The node is unreachable.' : summary.title === NO_QUORUM ? 'The node has no quorum.' : '');
+  main.classList.toggle('stale', !reachable);
   if (main.hidden) {
     return;
   }
@@ -48,19 +63,20 @@ function show(state, members) {
 }
 
 function showUnreachable() {
-  main.classList.add('stale');
-  showSummary({
-    tone: 'BAD',
-    title: last === null ? 'Server unreachable' : last.self === null ? 'Demo unreachable' : 'Node unreachable',
-    detail: last === null ? 'Trying again.' : `The page shows the state of ${clock(last.now)} and keeps trying.`,
-  });
+  reachable = false;
+  if (last === null) {
+    showSummary({tone: 'BAD', title: 'Server unreachable', detail: 'Trying again.'});
+  } else {
+    show();
+  }
 }
 
 function showRefused(status, error) {
+  last = null;
   main.hidden = true;
   showConsole(false);
-  showSummary({tone: 'WARNING', title: error ? 'Access denied' : 'Token needed', detail: error ?? refusal(status)});
-  showSignIn(!error);
+  showSummary({tone: 'WARNING', title: error ? 'Access denied' : 'Token needed', detail: error ?? ''});
+  showSignIn(error ? null : status);
 }
 
 /** Sends an action. Resolves when the page shows its result. */
@@ -102,15 +118,21 @@ async function poll() {
     if (last === null || !document.hidden) {
       // This poll may miss the result of an action that is answered while it is in flight.
       const covered = answered.length;
+      const sent = authorization().Authorization;
       const [{status, body: state, error}, {body: members}] =
         await Promise.all([load('live/state'), load('live/members')]);
       if (status === 401 || status === 403) {
-        showRefused(status, error);
+        // The refusal of an earlier token says nothing about one that was entered meanwhile.
+        if (sent === authorization().Authorization) {
+          showRefused(status, error);
+        }
       } else if (state === null || members === null) {
         showUnreachable();
       } else {
-        last = state;
-        show(state, members);
+        last = {state, members};
+        reachable = true;
+        setNodeTime(state.now);
+        show();
         answered.splice(0, covered).forEach(resolve => resolve());
         if (state.self !== null) {
           showUpgrade((await load('live/upgrade')).body?.steps ?? []);
@@ -122,4 +144,5 @@ async function poll() {
   }
 }
 
+addEventListener('hashchange', () => last !== null && show());
 poll();

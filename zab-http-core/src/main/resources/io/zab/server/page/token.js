@@ -1,5 +1,5 @@
 // Asks for a bearer token when the node demands one. The token stays in this tab, and is sent only as a header.
-import {byId} from './dom.js';
+import {byId, onPress, setText} from './dom.js';
 
 const KEY = 'zab-token';
 let token = null;
@@ -14,9 +14,10 @@ function submit(event) {
   // A header cannot hold the invisible characters that come with pasted text.
   setToken(byId('token').value.replace(/[^!-~]|["']/g, ''));
   byId('token').value = '';
+  setText(byId('sign-in-problem'), '');
 }
 
-export function setToken(value) {
+function setToken(value) {
   token = value;
   try {
     sessionStorage.setItem(KEY, token);
@@ -27,21 +28,30 @@ export function setToken(value) {
 
 export const authorization = () => token ? {Authorization: `Bearer ${token}`} : {};
 
-/** The form exists only while it is needed, so that password managers ignore a page without tokens. */
-export function showSignIn(shown) {
-  if (!shown) {
+/** Reloading also removes what the token has shown. */
+export function signOut() {
+  setToken('');
+  location.reload();
+}
+
+/**
+ * Shows the form for the status of a refusal, or removes it for null. It exists only while it is needed, so that password
+ * managers ignore a page without tokens.
+ */
+export function showSignIn(status) {
+  byId('sign-out').hidden = status !== null || !token;
+  if (status === null) {
     byId('sign-in')?.remove();
-  } else if (byId('sign-in') === null) {
+    return;
+  }
+  if (byId('sign-in') === null) {
     const template = byId('sign-in-template');
     template.after(template.content.cloneNode(true));
     byId('sign-in').onsubmit = submit;
     byId('token').focus();
   }
+  setText(byId('sign-in-problem'),
+      status === 403 ? 'The token lacks the right to read.' : token ? 'The node does not know this token.' : '');
 }
 
-export function refusal(status) {
-  if (status === 403) {
-    return 'The token lacks the right to read.';
-  }
-  return token ? 'The node does not know this token.' : 'Enter a token with the right to read.';
-}
+onPress(byId('sign-out'), signOut);

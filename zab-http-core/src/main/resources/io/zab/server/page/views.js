@@ -1,11 +1,12 @@
 // The console's lists: their columns, and the actions on each row.
 import {showDialog} from './dialog.js';
-import {byId, count, element, name, plural} from './dom.js';
+import {byId, count, duration, element, exact, name, plural} from './dom.js';
 import {limitGauge, memory, quotaGauge} from './memory.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
-const STALE = 412;
 const PROGRESS_MILLIS = 1000;
+// The codec for strings writes empty text as four zero bytes, and so does a codec for a 32-bit 0.
+const ZERO = '\\x00'.repeat(4);
 const KINDS = ['counters', 'settings', 'messages', 'offer-keys', 'latches', 'work-items'];
 
 const small = (...text) => element('small', '', ...text);
@@ -15,6 +16,15 @@ const preview = row => element('code', '', name(row.value), row.truncated ? '…
 const application = row => row.application ? small(name(row.application)) : '';
 const size = row => small(memory(row.bytes), row.binary ? ', binary' : '');
 const time = iso => iso ? Object.assign(element('time'), {dateTime: iso, title: new Date(iso).toString()}) : '–';
+
+const isZero = row => row.binary && row.value === ZERO;
+const ofMessage = (verb, id, queue) => [`${verb} message ${id} of `, exact(queue)];
+const ofJob = (verb, job) => [`${verb} job `, exact(job)];
+
+const settingValue = row => isZero(row) ? [small('empty text, or a binary 0'), ...rejections(row)]
+  : [preview(row), size(row), ...rejections(row)];
+
+const lingers = millis => `lingers for about ${duration(millis)}, so that its HTTP client can stop.`;
 
 const link = (list, target, text) =>
   Object.assign(element('a', '', text), {href: `#${list}?${encodeURIComponent(target)}`});
@@ -38,22 +48,29 @@ function badge(text, tone) {
 
 function jobState(job) {
   const paused = job.paused ? badge('paused', 'WARNING') : '';
+  const queued = job.triggered ? small('a triggered run is waiting') : '';
   if (job.runningOn !== null) {
-    return [badge('running', 'ACTIVE'), ' ', paused, small(`node ${job.runningOn}, started `, time(job.since))];
+    return [badge('running', 'ACTIVE'), ' ', paused, small(`node ${job.runningOn}, started `, time(job.since)), queued];
   }
-  return paused || badge(job.nodes.length === 0 ? 'not deployed' : 'scheduled', '');
+  return [paused || badge(job.nodes.length === 0 ? 'not deployed' : 'scheduled', ''), queued];
 }
 
 /**
- * Returns the lists by name. read(list, parameters) loads a page, send(action, parameters, body) performs an action, and
- * control(label, action, handler, destroys) makes a button that is disabled if the action is denied.
+ * Returns the lists by name. read(list, parameters) loads a page, send(action, parameters, description) performs an
+ * action, and control(label, action, handler, destroys) makes a button that is disabled if the action is denied.
  */
 export function createViews({read, send, control}) {
-  const direct = (label, action, parameters) => control(label, action, () => send(action, parameters));
+  const direct = (label, action, what, parameters) => control(label, action, () => send(action, parameters, {what}));
 
-  const confirmed = (verb, action, title, text, parameters, destroys = true) =>
-    control(verb, action, () => showDialog([...title, '?'], [paragraph(text)],
-        {verb, destroys, action: () => send(action, parameters)}), destroys);
+  /** The question and the outcome name the action with the same words. A node can be in only one place, so the title has copies. */
+  function ask(verb, action, description, content, parameters, destroys) {
+    const [start, ...rest] = description.what.map(part => part.cloneNode?.(true) ?? part);
+    showDialog([start[0].toUpperCase() + start.slice(1), ...rest, '?'], content,
+        {verb, destroys, action: () => send(action, parameters, description)});
+  }
+
+  const confirmed = (verb, action, description, text, parameters) =>
+    control(verb, action, () => ask(verb, action, description, [paragraph(text)], parameters, true), true);
 
   /** Asks about all dead letters that match the filter. While the server works, the dialog counts those that are left. */
   const onAllDead = (verb, action, queue, text, destroys) => control(`${verb} all`, action, async () => {
@@ -62,11 +79,14 @@ export function createViews({read, send, control}) {
     const progress = Object.assign(paragraph(), {role: 'status'});
     const showProgress = () => read('dead', {...selection, seen, max: 1}).then(
         left => progress.replaceChildren(`${count(total - left.total)} of ${count(total)} done`), () => {});
-    showDialog([`${verb} ${plural(total, 'dead letter')} of `, name(queue), '?'],
+    showDialog([`${verb} ${plural(total, 'dead letter')} of `, exact(queue), '?'],
         [selection.filter && paragraph('Their causes contain “', name(selection.filter), '”.'), paragraph(text), progress],
         {verb, destroys, action() {
           const timer = setInterval(showProgress, PROGRESS_MILLIS);
-          return send(action, {...selection, seen}).finally(() => clearInterval(timer));
+          return send(action, {...selection, seen}, {
+            what: [`${verb.toLowerCase()} dead letters of `, exact(queue)],
+            done: answer => ` It ${destroys ? 'deleted' : 'redrove'} ${count(answer.count)}.`,
+          }).finally(() => clearInterval(timer));
         }});
   }, destroys);
 
@@ -82,7 +102,8 @@ export function createViews({read, send, control}) {
     ],
     actions: (row, queue) => [
       viewer('messages', queue, row.idString),
-      row.state === 'delayed' && row.attempts > 0 && direct('Retry now', 'retry', {name: queue, seen: row.idString}),
+      row.state === 'delayed' && row.attempts > 0
+        && direct('Retry now', 'retry', ofMessage('retry', row.idString, queue), {name: queue, seen: row.idString}),
     ],
   };
 
@@ -96,19 +117,20 @@ export function createViews({read, send, control}) {
 
   const viewer = (list, target, id) => control('View', 'view', async () => {
     const row = await whole(list, target, id);
-    showDialog([name(target), ` · ${id}`], [element('pre', '', row.value), size(row)]);
+    showDialog([exact(target), ` · ${id}`], [element('pre', '', row.value), size(row)]);
   });
 
   async function previewPurge(kind, selection) {
     const found = await read(`purge/${kind}`, selection);
-    const title = [`Delete the ${kind} ${selection.prefix ? 'under' : 'of'} `, name(selection.prefix ?? selection.name), '?'];
-    showDialog(title, [
+    const named = verb => [`${verb} the ${kind} ${selection.prefix ? 'under' : 'of'} `, exact(selection.prefix ?? selection.name)];
+    showDialog([...named('Delete'), '?'], [
       paragraph(`This deletes ${count(found.count)} of them, with ${memory(found.bytes)}. It cannot be undone.`),
       kind === 'messages' ? paragraph('That includes delayed messages and dead letters.') : '',
       found.inUse > 0 ? paragraph(`It keeps what is in use: ${count(found.inUse)}.`) : '',
       selection.prefix ? element('div', '', 'The first names:', ...found.examples.map(each => small(name(each)))) : '',
     ], found.count === 0 ? {} : {
-      verb: 'Delete', destroys: true, action: () => send(`purge/${kind}`, {...selection, seen: found.seenString}),
+      verb: 'Delete', destroys: true, action: () => send(`purge/${kind}`, {...selection, seen: found.seenString},
+          {what: named('delete'), done: answer => ` It deleted ${count(answer.count)}.`}),
     });
   }
 
@@ -121,18 +143,43 @@ export function createViews({read, send, control}) {
         {verb: 'Preview', action: () => previewPurge(kind.value, {prefix: field.value})});
   }
 
-  function edit({key, value, revisionString: seen}) {
+  const release = row => confirmed('Release', 'release',
+      {what: ['release ', exact(row.name)], done: ({lingerMillis}) => lingerMillis > 0 ? ` The lock ${lingers(lingerMillis)}` : ''},
+      `Node ${row.node} loses the hold with token ${row.tokenString}. Its code is not stopped.`
+        + (row.lingerMillis > 0 ? ` The lock then ${lingers(row.lingerMillis)}` : ''),
+      {name: row.name, seen: row.tokenString});
+
+  const free = row => confirmed('Free now', 'release', {what: ['free ', exact(row.name), ' now']},
+      `The hold with token ${row.tokenString} has ended, but its HTTP client may still be working. The lock is free within`
+        + ` about ${duration(row.lingerMillis)}. Free it now only if that client has stopped.`,
+      {name: row.name, seen: row.tokenString});
+
+  function edit({key, value, revisionString: seen}, warning = '') {
     const keyField = Object.assign(element('input'), {value: key});
     const valueField = Object.assign(element('textarea'), {value, rows: 8, spellcheck: false});
-    const fields = [key ? '' : element('label', '', 'Key', keyField), element('label', '', 'Value', valueField)];
-    showDialog(key ? ['Change ', name(key)] : ['Add a setting'], fields, {verb: 'Save', action: async () => {
-      // A text area turns every line break into a line feed.
-      const text = value.includes('\r\n') ? valueField.value.replaceAll('\n', '\r\n') : valueField.value;
-      await send('set', {name: key || keyField.value, seen}, text).catch(error => {
-        const reason = key ? 'has changed since you opened it. Copy your text, and open it again' : 'exists already';
-        throw error.status === STALE ? new Error(`Not saved: the setting ${reason}.`) : error;
-      });
-    }});
+    const fields = [key ? '' : element('label', '', 'Key', keyField), element('label', '', 'Value', valueField), warning];
+    showDialog(key ? ['Change ', exact(key)] : ['Add a setting'], fields, {verb: 'Save', action: () =>
+      send('set', {name: key || keyField.value, seen}, {
+        what: [`${key ? 'change' : 'add'} setting `, exact(key || keyField.value)],
+        // A text area turns every line break into a line feed.
+        body: value.includes('\r\n') ? valueField.value.replaceAll('\n', '\r\n') : valueField.value,
+        stale: key ? 'It has changed since you opened it. Copy your text, and open it again.' : 'It exists already.',
+      })});
+  }
+
+  async function change(row) {
+    if (isZero(row)) {
+      edit({...row, value: ''}, small('The value is empty text, or a binary 0. Save only if the services read it as text.'));
+    } else {
+      edit(row.truncated ? await whole('history', row.key, row.revisionString) : row);
+    }
+  }
+
+  async function rollBack(key, to, seen) {
+    const version = await whole('history', key, to);
+    ask('Roll back', 'rollback',
+        {what: ['roll back setting ', exact(key), ` to revision ${to}`], stale: 'It has changed since you saw it.'},
+        [paragraph('This becomes its value:'), element('pre', '', version.value), size(version)], {name: key, seen, to}, false);
   }
 
   return {
@@ -154,7 +201,7 @@ export function createViews({read, send, control}) {
       title: 'Memory ', filter: 'kind or name', id: row => `${row.kind} ${row.name}`,
       gauges: budget => [limitGauge(budget)],
       headings: ['Name', 'Kind', 'Entries', 'Size'],
-      cells: row => [element('b', '', name(row.name), row.prefix ? '*' : ''), row.kind, count(row.count), memory(row.bytes)],
+      cells: row => [element('b', '', exact(row.name), row.prefix ? '*' : ''), row.kind, count(row.count), memory(row.bytes)],
       actions: row => [
         row.prefix && link('usage', row.name, 'Names'),
         row.deletable && purge(row.kind, row.prefix ? {prefix: row.name} : {name: row.name}),
@@ -173,26 +220,27 @@ export function createViews({read, send, control}) {
       title: 'Jobs', filter: 'name or error', id: job => job.job,
       headings: ['Job', 'State', 'Last run', 'Next run'],
       cells: job => [
-        [element('b', '', name(job.job)), small(name(job.scheduleText)), application(job)],
+        [element('b', '', exact(job.job)), small(name(job.scheduleText)), application(job)],
         jobState(job),
         job.outcome
           ? [badge(words(job.outcome), TONES[job.outcome]), ' ', time(job.last), small(name(job.failure ?? ''))] : '–',
         time(job.next),
       ],
       actions: ({job, tokenString: seen, runningOn, nodes, paused}) => [
-        seen && confirmed('End run', 'end', ['End the run of ', name(job)],
+        seen && confirmed('End run', 'end', {what: ofJob('end the run of', job)},
             `This interrupts the task on node ${runningOn}, token ${seen}. Its work may stay half done.`,
             {name: job, seen}),
-        nodes.length > 0 ? direct('Trigger', 'trigger', {name: job}) : confirmed('Remove', 'remove',
-            ['Remove ', name(job)], 'This deletes the job and its record of runs.', {name: job}),
-        paused ? direct('Resume', 'resume', {name: job}) : direct('Pause', 'pause', {name: job}),
+        nodes.length > 0 ? direct('Trigger', 'trigger', ofJob('trigger', job), {name: job}) : confirmed('Remove', 'remove',
+            {what: ofJob('remove', job)}, 'This deletes the job and its record of runs.', {name: job}),
+        paused ? direct('Resume', 'resume', ofJob('resume', job), {name: job})
+          : direct('Pause', 'pause', ofJob('pause', job), {name: job}),
       ],
     },
     queues: {
       title: 'Queues', source: 'backlogs', filter: 'name', id: row => row.queue,
       headings: ['Queue', 'Ready', 'Oldest ready', 'Delayed', 'Leased', 'Dead', 'Consumers'],
       cells: row => [
-        [element('b', '', name(row.queue)), ...row.full ? [' ', badge('full', 'BAD')] : [], size(row)],
+        [element('b', '', exact(row.queue)), ...row.full ? [' ', badge('full', 'BAD')] : [], size(row)],
         count(row.ready), time(row.oldest),
         count(row.delayed), count(row.leased),
         row.dead > 0 ? badge(count(row.dead), 'BAD') : '0',
@@ -228,8 +276,9 @@ export function createViews({read, send, control}) {
       ],
       actions: ({idString: seen}, queue) => [
         viewer('dead', queue, seen),
-        direct('Redrive', 'redrive', {name: queue, seen}),
-        confirmed('Discard', 'discard', [`Discard message ${seen}`], 'This cannot be undone.', {name: queue, seen}),
+        direct('Redrive', 'redrive', ofMessage('redrive', seen, queue), {name: queue, seen}),
+        confirmed('Discard', 'discard', {what: ofMessage('discard', seen, queue)}, 'This cannot be undone.',
+            {name: queue, seen}),
       ],
       tools: (queue, rows) => rows.length === 0 ? [] : [
         onAllDead('Redrive', 'redrive-all', queue, 'They are delivered again.', false),
@@ -240,29 +289,31 @@ export function createViews({read, send, control}) {
       title: 'Locks, semaphores and elections', filter: 'name', id: row => `${row.tokenString} ${row.name}`,
       headings: ['Name', 'Holder', 'Acquired', 'Waiting'],
       cells: row => [
-        [element('b', '', name(row.name)), small(words(row.kind))],
-        [`node ${row.node} `, row.revoked ? badge('releasing', 'WARNING') : '',
+        [element('b', '', exact(row.name)), small(words(row.kind))],
+        [`node ${row.node} `, row.lingering || row.revoked ? badge(row.lingering ? 'lingers' : 'releasing', 'WARNING') : '',
+          row.lingering ? small(`free within about ${duration(row.lingerMillis)}`) : '',
           small(name([row.application, row.host].filter(Boolean).join(' on '))),
           small(`token ${row.tokenString}`)],
         time(row.since),
         count(row.waiters),
       ],
-      actions: row => [confirmed('Release', 'release', ['Release ', name(row.name)],
-          `Node ${row.node} loses the hold with token ${row.tokenString}. Its code is not stopped.`,
-          {name: row.name, seen: row.tokenString})],
+      actions: row => [row.lingering ? free(row) : release(row)],
     },
     settings: {
       title: 'Settings', filter: 'key', id: row => row.key,
       headings: ['Key', 'Value', 'Changed'],
       cells: row => [
-        [element('b', '', name(row.key)), small(row.ephemeral ? 'ephemeral' : '')],
-        [preview(row), size(row), ...rejections(row)],
+        [element('b', '', exact(row.key)), small(row.ephemeral ? 'ephemeral' : '')],
+        settingValue(row),
         [time(row.time), small(`node ${row.author}`)],
       ],
       actions: row => [
         link('history', row.key, 'History'),
-        row.binary || row.ephemeral ? viewer('history', row.key, row.revisionString)
-          : control('Change', 'set', async () => edit(await whole('history', row.key, row.revisionString))),
+        (row.binary && !isZero(row)) || row.ephemeral ? viewer('history', row.key, row.revisionString)
+          : control('Change', 'set', () => change(row)),
+        !row.ephemeral && confirmed('Delete', 'delete',
+            {what: ['delete setting ', exact(row.key)], stale: 'It has changed since you saw it.'},
+            'The services that read it no longer find a value.', {name: row.key, seen: row.revisionString}),
       ],
       tools: () => [control('Add a setting', 'set', () => edit({key: '', value: '', revisionString: '0'}))],
     },
@@ -271,12 +322,11 @@ export function createViews({read, send, control}) {
       headings: ['Revision', 'Value', 'Written'],
       cells: row => [
         [row.revisionString, ' ', row.revisionString === row.currentString ? badge('current', 'GOOD') : ''],
-        [preview(row), size(row), ...rejections(row)],
+        settingValue(row),
         [time(row.time), small(`node ${row.author}`)],
       ],
       actions: ({key, revisionString: to, currentString: seen, ephemeral}) => [
-        to !== seen && !ephemeral && confirmed('Roll back', 'rollback', ['Roll back ', name(key)],
-            `The value of revision ${to} becomes the current one.`, {name: key, seen, to}, false),
+        to !== seen && !ephemeral && control('Roll back', 'rollback', () => rollBack(key, to, seen)),
         viewer('history', key, to),
       ],
     },

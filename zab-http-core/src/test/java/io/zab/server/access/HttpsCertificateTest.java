@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @Tag("integration")
-class HttpsCertificateTest {
+public class HttpsCertificateTest {
     private static final String PASSWORD = "password";
 
     @TempDir
@@ -52,7 +52,7 @@ class HttpsCertificateTest {
     }
 
     /** Writes api.pem and api.key. */
-    static void issue(Path directory, int daysLeft) throws Exception {
+    public static void issue(Path directory, int daysLeft) throws Exception {
         Path file = directory.resolve(daysLeft + ".p12");
         Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         var command = new ProcessBuilder(keytool.toString(), "-keystore", file.toString(), "-storepass", PASSWORD);

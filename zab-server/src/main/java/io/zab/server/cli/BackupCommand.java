@@ -35,6 +35,7 @@ final class BackupCommand extends ClientCommand {
     @Override
     protected int run() throws Exception {
         try (NewFile file = NewFile.create(nonEmpty("--out", out))) {
+            awaitQuorum();
             expect(readOnce((http, server, timeout) -> http.download(
                     server, BackupRoute.PATH + "?timeout=" + timeout.toMillis(), file.temporary(), timeout)));
             Zxid zxid = Backups.verify(file.temporary());

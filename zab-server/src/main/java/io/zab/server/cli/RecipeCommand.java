@@ -56,8 +56,14 @@ abstract class RecipeCommand extends ClientCommand {
 
     /** Returns one attempt at a request. The node may take {@code wait} longer than the timeout to respond. */
     final Attempt attempt(String method, String path, byte[] body, Duration wait) {
-        return tracked((http, server, timeout) -> http.send(
-                server, method, path + separator(path) + "timeout=" + timeout.toMillis(), body, timeout.plus(wait)));
+        return tracked((http, server, timeout) -> {
+            Answer answer = http.send(
+                    server, method, path + separator(path) + "timeout=" + timeout.toMillis(), body, timeout.plus(wait));
+            if (!method.equals("GET") && answer.status() < 300) {
+                markWritten();
+            }
+            return answer;
+        });
     }
 
     private static String separator(String path) {

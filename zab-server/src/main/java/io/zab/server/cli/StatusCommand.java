@@ -37,6 +37,7 @@ final class StatusCommand extends ClientCommand {
         printIfPresent(out, "cluster id ", status.get("clusterId"), System.lineSeparator());
         String missing = String.valueOf(status.get("missing"));
         out.println("ready      " + (Boolean.TRUE.equals(status.get("ready")) ? "yes" : "no: " + missing));
+        printIfPresent(out, "quorum     no: ", QuorumProbe.shortage(status), System.lineSeparator());
         out.printf(
                 "zxids      logged %s, durable %s, committed %s, applied %s%n",
                 status.get("lastZxid"),
@@ -92,12 +93,12 @@ final class StatusCommand extends ClientCommand {
         }
         for (Map<?, ?> change : list(status.get("roleChanges"))) {
             out.printf(
-                    "%s %s -> %s, %s, epoch %s, last %s %s%n",
+                    "%s %s -> %s, %s%s, last %s %s%n",
                     change.get("at"),
                     change.get("from"),
                     change.get("to"),
                     change.get("reason"),
-                    change.get("epoch"),
+                    change.get("epoch") instanceof Number epoch && epoch.longValue() != 0 ? ", epoch " + epoch : "",
                     change.get("lastZxid"),
                     String.valueOf(change.get("detail")));
         }

@@ -191,6 +191,7 @@ class OpenApiTest {
         send(200, "POST /console/set?name=a&seen=" + seen, "so does this one");
         seen = at(call("GET /config/keys/{key}", "a"), "revision");
         call("POST /console/rollback?name=a&to=" + first + "&seen=" + seen);
+        call("POST /console/delete?name=b&seen=" + at(send(200, "PUT /config/keys/{key}", "1", "b"), "revision"));
         call("GET /config/keys");
         call("GET /config/watch");
         seen = at(call("GET /config/keys/{key}", "a"), "revision");

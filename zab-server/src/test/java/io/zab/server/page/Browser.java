@@ -66,6 +66,8 @@ public final class Browser implements AutoCloseable {
             // Chromium refuses to run as root with its sandbox.
             options.addArguments("--no-sandbox");
         }
+        // The tests' certificates are self-signed, and only the loopback address resolves.
+        options.setAcceptInsecureCerts(true);
         options.setCapability("goog:loggingPrefs", Map.of(LogType.BROWSER, "ALL"));
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(chromedriver.orElseThrow().toFile())
@@ -130,8 +132,9 @@ public final class Browser implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Waits for a matching element, and clicks it with the pointer. */
+    /** Waits for a matching element, and clicks it with the pointer. The pointer comes from afar, so it is no double click. */
     public void click(String selector) {
+        driver.executeCdpCommand("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
         await(selector, texts -> !texts.isEmpty() && tryClick(selector));
     }
 
@@ -152,6 +155,73 @@ public final class Browser implements AutoCloseable {
                 .perform();
         meanwhile.run();
         new Actions(driver).release().perform();
+    }
+
+    /**
+     * Clicks twice at an element's place. The events claim to be {@code apart}, however long {@code between} takes.
+     *
+     * @param counted whether the system marks the second click as part of a double click
+     */
+    public void doubleClick(String selector, Duration apart, boolean counted, Runnable between) {
+        await(selector, texts -> !texts.isEmpty());
+        List<?> centre = (List<?>) run("""
+                const box = document.querySelector(arguments[0]).getBoundingClientRect();
+                return [box.x + box.width / 2, box.y + box.height / 2]""", selector);
+        driver.executeCdpCommand("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
+        long first = System.currentTimeMillis();
+        clickAt(centre, first, 1);
+        between.run();
+        clickAt(centre, first + apart.toMillis(), counted ? 2 : 1);
+    }
+
+    private void clickAt(List<?> point, long millis, int count) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            driver.executeCdpCommand(
+                    "Input.dispatchMouseEvent",
+                    Map.of(
+                            "type",
+                            type,
+                            "x",
+                            point.get(0),
+                            "y",
+                            point.get(1),
+                            "button",
+                            "left",
+                            "clickCount",
+                            count,
+                            "timestamp",
+                            millis / 1e3));
+        }
+    }
+
+    /** Presses Enter, and keeps it down until it has repeated after {@code between}. */
+    public void holdEnter(Runnable between) {
+        sendEnter("keyDown", false);
+        between.run();
+        sendEnter("keyDown", true);
+        sendEnter("keyUp", false);
+    }
+
+    private void sendEnter(String type, boolean repeated) {
+        driver.executeCdpCommand(
+                "Input.dispatchKeyEvent",
+                Map.of(
+                        "type",
+                        type,
+                        "key",
+                        "Enter",
+                        "windowsVirtualKeyCode",
+                        13,
+                        "text",
+                        "\r",
+                        "autoRepeat",
+                        repeated));
+    }
+
+    /** Enters a token in the page's form. */
+    public void signIn(String token) {
+        click("#token");
+        press(token + "\n");
     }
 
     public void press(CharSequence key) {

@@ -164,8 +164,7 @@ class ConsolePageTest {
     }
 
     private void signIn(String token) {
-        browser.click("#token");
-        browser.press(token + "\n");
+        browser.signIn(token);
         browser.await("#sign-in", List::isEmpty);
     }
 
@@ -222,6 +221,7 @@ class ConsolePageTest {
         browser.click("dialog .cancel");
         press(2, "discard");
         confirm();
+        browser.awaitText("#console-result", "Done: discard message", "of " + name);
         browser.awaitText("#console-range", "2 of 2");
         assertThat(queue.stats().get())
                 .extracting(QueueStats::ready, QueueStats::dead)
@@ -289,7 +289,7 @@ class ConsolePageTest {
         zab.config().put("shop/mode", "second".getBytes(UTF_8)).get();
         browser.awaitText("#console code", "second");
         browser.click("dialog .confirm");
-        browser.awaitText("dialog", "Not saved");
+        browser.awaitText("dialog", "Not done: change setting shop/mode", "has changed");
         assertThat(browser.run("return document.querySelector('textarea').value"))
                 .isEqualTo("first typed");
         checkLayout("console-settings");
@@ -301,6 +301,7 @@ class ConsolePageTest {
         browser.awaitText("#console code", "second typed");
         browser.click("a[href^='#history']");
         press(3, "rollback");
+        browser.awaitText("dialog pre", "first");
         confirm();
         browser.awaitText("#console tr", "current", "first");
         checkLayout("console-history");

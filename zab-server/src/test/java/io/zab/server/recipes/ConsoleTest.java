@@ -2,10 +2,6 @@ package io.zab.server.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
@@ -27,7 +23,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Uses the console's routes and commands. */
 @Tag("integration")
@@ -91,6 +86,29 @@ class ConsoleTest {
     }
 
     @Test
+    void emptyTextStaysEditableButANumberThatBecameZeroDoesNot() throws Exception {
+        long text = zab.config().put("emptied", Codec.strings().encode("")).get();
+        zab.config().put("zeroed", new byte[] {0, 0, 0, 7}).get();
+        long number = zab.config().put("zeroed", new byte[4]).get();
+
+        assertThat(post("set?name=emptied&seen=" + text, "again")).isEqualTo(200);
+        assertThat(post("set?name=zeroed&seen=" + number, "8")).isEqualTo(400);
+        assertThat(zab.config().get("emptied").get().orElseThrow().value(Codec.strings()))
+                .isEqualTo("again");
+    }
+
+    @Test
+    void deletionNeedsTheCurrentRevision() throws Exception {
+        long first = zab.config().put("old", new byte[] {'a'}).get();
+        long second = zab.config().put("old", new byte[] {'b'}).get();
+
+        assertThat(post("delete?name=old", "")).isEqualTo(400);
+        assertThat(post("delete?name=old&seen=" + first, "")).isEqualTo(412);
+        assertThat(post("delete?name=old&seen=" + second, "")).isEqualTo(200);
+        assertThat(zab.config().get("old").get()).isEmpty();
+    }
+
+    @Test
     void mistypedNameCreatesNothing() throws Exception {
         assertThat(post("pause?name=typo", "")).isEqualTo(404);
         assertThat(post("redrive?name=typo&seen=1", "")).isEqualTo(404);
@@ -150,18 +168,10 @@ class ConsoleTest {
     }
 
     private static List<String> auditOf(Executable actions) throws Throwable {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.zab.audit");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-        try {
+        try (AuditLog audit = new AuditLog()) {
             actions.execute();
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
+            return audit.lines();
         }
-        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     @Test

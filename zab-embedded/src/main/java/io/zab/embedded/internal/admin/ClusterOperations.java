@@ -104,8 +104,14 @@ public final class ClusterOperations {
     /** Completes with whether any step was pending. */
     public CompletableFuture<Boolean> finishUpgrade(Duration timeout) {
         boolean pending = !node.admin().pendingUpgrade().isEmpty();
+        long start = System.nanoTime();
         return audited(
-                "finish upgrade", () -> node.admin().finishUpgrade(timeout).thenApply(done -> pending));
+                "finish upgrade",
+                () -> Quorum.confirm(node, timeout, Quorum.OUTAGE_WAIT)
+                        .thenCompose(_ -> node.admin()
+                                .finishUpgrade(
+                                        Duration.ofNanos(Math.max(1, timeout.toNanos() - (System.nanoTime() - start)))))
+                        .thenApply(_ -> pending));
     }
 
     public CompletableFuture<Zxid> backup(Path file, Duration timeout) {

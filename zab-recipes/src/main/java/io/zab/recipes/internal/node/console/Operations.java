@@ -4,7 +4,6 @@ import static io.zab.recipes.internal.node.console.Audit.cause;
 
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
@@ -78,10 +77,10 @@ public final class Operations {
         return switch (action) {
             case BUDGET, QUOTA ->
                 setLimit(action, name, Objects.toString(value, "").strip());
-            case TRIGGER -> onJob("trigger", name, JobControl::trigger);
-            case PAUSE -> onJob("pause", name, JobControl::pause);
-            case RESUME -> onJob("resume", name, JobControl::resume);
-            case REMOVE -> onJob("remove", name, JobControl::remove);
+            case TRIGGER -> onJob(ActionNames.of(action, name, seen), name, JobControl::trigger);
+            case PAUSE -> onJob(ActionNames.of(action, name, seen), name, JobControl::pause);
+            case RESUME -> onJob(ActionNames.of(action, name, seen), name, JobControl::resume);
+            case REMOVE -> onJob(ActionNames.of(action, name, seen), name, JobControl::remove);
             case END ->
                 endRun(name, required(seen, "the run's token"))
                         .thenAccept(ended -> check(ended, RefusedException.STALE, "That run has already ended"));
@@ -94,7 +93,7 @@ public final class Operations {
             case DISCARD -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::discard);
             case REDRIVE_ALL, DISCARD_ALL ->
                 onDeadLetters(
-                        action == OperatorAction.REDRIVE_ALL,
+                        action,
                         new DeadLetters(name, filter, required(seen, "the value from the list of dead letters")));
             case RETRY -> retryNow(name, required(seen, "the message's id"));
             case SET -> setText(name, required(seen, "the key's revision, or 0 for a new key"), value);
@@ -120,8 +119,7 @@ public final class Operations {
                 ? new BudgetCommand.SetQuota(name.replaceFirst(":$", ""), Budgets.parse(size, "none"))
                 : new BudgetCommand.SetBudget(Budgets.parse(size, "default"));
         return logged(
-                quota ? "set quota " + size + " of namespace" : "set budget",
-                quota ? name : size,
+                ActionNames.of(action, name, ABSENT, ABSENT, size, ""),
                 engine.process().submit(null, command, done -> true));
     }
 
@@ -146,12 +144,12 @@ public final class Operations {
     }
 
     public CompletableFuture<Boolean> endRun(String name, long token) {
-        return onJob("end run " + token + " of", name, job -> job.forceRelease(token));
+        return onJob(ActionNames.of(OperatorAction.END, name, token), name, job -> job.forceRelease(token));
     }
 
     private <T> CompletableFuture<T> onJob(
-            String verb, String name, Function<JobControl, CompletableFuture<T>> command) {
-        return logged(verb + " job", name, job(name).thenCompose(known -> command.apply(engine.jobControl(name))));
+            String action, String name, Function<JobControl, CompletableFuture<T>> command) {
+        return logged(action, job(name).thenCompose(known -> command.apply(engine.jobControl(name))));
     }
 
     /**
@@ -161,7 +159,9 @@ public final class Operations {
     public record Release(boolean ended, long lingerMillis) {}
 
     public CompletableFuture<Release> release(String name, long token) {
-        return logged("release hold " + token + " of", name, onAnyKind(kinds(name), lock -> lock.forceRelease(token)))
+        return logged(
+                        ActionNames.of(OperatorAction.RELEASE, name, token),
+                        onAnyKind(kinds(name), lock -> lock.forceRelease(token)))
                 .thenApply(ended -> {
                     var linger = engine.process()
                             .callLocked(() -> node.parts().locks().lingerOf(name, token));
@@ -188,21 +188,21 @@ public final class Operations {
             long id,
             BiFunction<WorkQueue<byte[]>, Long, CompletableFuture<Boolean>> command) {
         WorkQueue<byte[]> queue = engine.queue(name, Codec.bytes(), QueueOptions.inherited());
-        return logged(action + " message " + id + " of queue", name, command.apply(queue, id))
+        return logged(ActionNames.of(action, name, id), command.apply(queue, id))
                 .thenAccept(found -> check(found, RefusedException.NOT_FOUND, "The queue has no dead letter " + id));
     }
 
     private record Cleared(long count) {}
 
-    private CompletableFuture<Cleared> onDeadLetters(boolean redrive, DeadLetters letters) {
-        String action = (redrive ? "redrive" : "discard") + " all dead letters"
-                + (letters.filter().isEmpty() ? "" : " with cause " + Checks.quote(letters.filter())) + " of queue";
-        return logged(action, letters.queue(), letters.clear(node, redrive)).thenApply(Cleared::new);
+    private CompletableFuture<Cleared> onDeadLetters(OperatorAction action, DeadLetters letters) {
+        String named = ActionNames.of(action, letters.queue(), letters.seen(), ABSENT, "", letters.filter());
+        return logged(named, letters.clear(node, action == OperatorAction.REDRIVE_ALL))
+                .thenApply(Cleared::new);
     }
 
     private CompletableFuture<Void> retryNow(String name, long id) {
         var retried = engine.process().submit(null, new RetryCommand.RetryNow(name, id), Boolean.class::cast);
-        return logged("retry message " + id + " of queue", name, retried)
+        return logged(ActionNames.of(OperatorAction.RETRY, name, id), retried)
                 .thenAccept(found -> check(
                         found,
                         RefusedException.NOT_FOUND,
@@ -216,8 +216,7 @@ public final class Operations {
      */
     public CompletableFuture<Long> purge(Purge purge, long seen) {
         required(seen, "the value from the purge's preview");
-        String action = "purge " + purge.category().label() + (purge.isPrefix() ? " with prefix" : " of");
-        return logged(action, purge.name(), purge.run(node, seen));
+        return logged(ActionNames.of(purge), purge.run(node, seen));
     }
 
     // ---- Settings
@@ -238,7 +237,9 @@ public final class Operations {
 
     public CompletableFuture<Written> put(String key, long seen, byte[] value) {
         CompletableFuture<Optional<Entry>> earlier = config.getLocal(key).exceptionally(failure -> Optional.empty());
-        return logged("set key", key, commit(txn(key, seen).put(key, value)))
+        return logged(
+                        ActionNames.of(OperatorAction.SET, key, seen),
+                        commit(txn(key, seen).put(key, value)))
                 .thenCombine(
                         earlier,
                         (revision, entry) -> new Written(
@@ -249,7 +250,7 @@ public final class Operations {
 
     /** Completes with the revision, or 0 if the key did not exist. */
     public CompletableFuture<Long> delete(String key, long seen) {
-        return logged("delete key", key, commit(txn(key, seen).delete(key)));
+        return logged(ActionNames.delete(key), commit(txn(key, seen).delete(key)));
     }
 
     private CompletableFuture<Written> setText(String key, long seen, @Nullable String text) {
@@ -266,8 +267,23 @@ public final class Operations {
                     current.filter(Entry::isEphemeral).isEmpty(),
                     RefusedException.INVALID,
                     "The key is ephemeral, and would become permanent. Change it on the node that registered it");
-            return put(key, seen, Payload.encodeLike(earlier, text));
+            return refuseNumber(key, earlier).thenCompose(_ -> put(key, seen, Payload.encodeLike(earlier, text)));
         });
+    }
+
+    /** Four zero bytes may be empty text. They are a number if the key has had another binary value of that length. */
+    private CompletableFuture<Void> refuseNumber(String key, byte[] value) {
+        if (!Payload.isZero(value)) {
+            return CompletableFuture.allOf();
+        }
+        return config.history(key)
+                .thenAccept(
+                        versions -> check(
+                                versions.stream()
+                                        .map(Entry::value)
+                                        .allMatch(old -> old.length != Integer.BYTES || Payload.isText(old)),
+                                RefusedException.INVALID,
+                                "The value is a binary 0, so its readers could not decode text. Roll it back, or use config put"));
     }
 
     /** Unlike {@link ConfigStore#rollback}, this needs no condition and returns the revision. */
@@ -277,15 +293,14 @@ public final class Operations {
                 RefusedException.INVALID,
                 "The parameter \"to\" is missing; use a revision from the key's history");
         Txn txn = txn(key, seen);
-        return logged(
-                "restore revision " + to + " of key", key, config.history(key).thenCompose(versions -> {
-                    Entry version = versions.stream()
-                            .filter(each -> each.revision() == to)
-                            .findFirst()
-                            .orElseThrow(() -> new RefusedException(
-                                    RefusedException.NOT_FOUND, "The history of " + key + " has no revision " + to));
-                    return commit(txn.put(key, version.value()));
-                }));
+        return logged(ActionNames.rollback(key, to), config.history(key).thenCompose(versions -> {
+            Entry version = versions.stream()
+                    .filter(each -> each.revision() == to)
+                    .findFirst()
+                    .orElseThrow(() -> new RefusedException(
+                            RefusedException.NOT_FOUND, "The history of " + key + " has no revision " + to));
+            return commit(txn.put(key, version.value()));
+        }));
     }
 
     private Txn txn(String key, long seen) {
@@ -308,7 +323,7 @@ public final class Operations {
 
     // ---- The log
 
-    private <T> CompletableFuture<T> logged(String action, String name, CompletableFuture<T> result) {
-        return new Audit(actor).logOutcome(action + " " + Checks.quote(name, Limits.NAME_BYTES), result);
+    private <T> CompletableFuture<T> logged(String action, CompletableFuture<T> result) {
+        return new Audit(actor).logOutcome(action, result);
     }
 }

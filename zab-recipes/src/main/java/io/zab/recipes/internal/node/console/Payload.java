@@ -42,18 +42,21 @@ public final class Payload {
                 : bytes;
     }
 
-    /** Four zero bytes count as binary, because they may be a number as well as an empty string. */
+    /** Returns whether the value may be text. Four zero bytes may be an empty string as well as a number. */
     static boolean isText(byte[] value) {
         byte[] content = content(value);
         String text = new String(content, StandardCharsets.UTF_8);
-        return (content.length > 0 || value.length == 0)
-                && text.chars().noneMatch(c -> Character.isISOControl(c) && "\t\r\n".indexOf(c) < 0)
+        return text.chars().noneMatch(c -> Character.isISOControl(c) && "\t\r\n".indexOf(c) < 0)
                 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
     }
 
-    /** Adds the value, or its start, to a row. */
+    static boolean isZero(byte[] value) {
+        return value.length == Integer.BYTES && isFramed(value);
+    }
+
+    /** Adds the value, or its start, to a row. Four zero bytes are shown as they are. */
     static void describe(Map<String, @Nullable Object> row, byte[] value, boolean whole) {
-        boolean text = isText(value);
+        boolean text = isText(value) && !isZero(value);
         byte[] bytes = text ? content(value) : value;
         int end = whole ? bytes.length : Math.min(bytes.length, PREVIEW_BYTES);
         while (text && end < bytes.length && (bytes[end] & 0xc0) == 0x80) {
