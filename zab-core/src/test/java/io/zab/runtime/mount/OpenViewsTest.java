@@ -113,4 +113,20 @@ class OpenViewsTest {
         assertThat(views.cancelAndAwait(System.nanoTime())).isTrue();
         assertThat(writers).hasSize(2);
     }
+
+    @Test
+    void groupCountsBytesThatItsStreamStillBuffers() throws IOException {
+        OpenViews.Group group = new OpenViews().newGroup();
+        List<Long> counts = new CopyOnWriteArrayList<>();
+        Snapshot view = group.add(out -> {
+            for (int row = 0; row < 2; row++) {
+                out.writeLong(row);
+                counts.add(group.bytesWritten());
+            }
+        });
+
+        SnapshotSection.framed(view).writeTo(NOWHERE);
+
+        assertThat(counts).containsExactly(8L, 16L);
+    }
 }
