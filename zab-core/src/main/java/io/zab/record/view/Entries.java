@@ -24,6 +24,9 @@ sealed interface Entries permits Draft, Frozen {
     /** Returns the value that was put for a key since {@code earlier} was read, or else that value. It never throws. */
     Object refresh(Key key, Object earlier);
 
+    /** Throws if the map is read-only. */
+    default void requireWritable() {}
+
     /** Returns whether the key was absent. */
     boolean put(Key key, Object value);
 

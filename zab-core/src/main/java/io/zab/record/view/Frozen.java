@@ -41,6 +41,11 @@ record Frozen(int map, MapCodec codec, PersistentMap<Key, Cell> entries, ReadObs
     }
 
     @Override
+    public void requireWritable() {
+        throw readOnly();
+    }
+
+    @Override
     public boolean put(Key key, Object value) {
         throw readOnly();
     }

@@ -43,6 +43,7 @@ final class KeySetView extends AbstractSet<Object> implements NavigableSet<Objec
     }
 
     private @Nullable Object poll(@Nullable Node<Key, Cell> node) {
+        map.entries().requireWritable();
         if (node == null) {
             return null;
         }

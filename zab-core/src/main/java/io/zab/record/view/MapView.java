@@ -240,6 +240,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
 
     private Map.@Nullable Entry<Object, Object> poll(@Nullable Node<Key, Cell> node) {
+        entries.requireWritable();
         Map.Entry<Object, Object> entry = entryOf(node);
         if (node != null) {
             entries.remove(node.key());
