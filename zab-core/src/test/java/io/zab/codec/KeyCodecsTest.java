@@ -46,14 +46,23 @@ class KeyCodecsTest {
         assertNatural(Byte.class, () -> (byte) random.nextInt());
         assertNatural(Character.class, () -> (char) random.nextInt());
         assertNatural(Boolean.class, random::nextBoolean);
-        assertNatural(Double.class, () -> Double.longBitsToDouble(random.nextLong()), -0.0, 0.0, Double.NaN, 1 / 0.0, -1 / 0.0);
+        assertNatural(
+                Double.class,
+                () -> Double.longBitsToDouble(random.nextLong()),
+                -0.0,
+                0.0,
+                Double.NaN,
+                1 / 0.0,
+                -1 / 0.0);
         assertNatural(Float.class, () -> Float.intBitsToFloat(random.nextInt()), -0.0f, 0.0f, Float.NaN, -1 / 0.0f);
         assertNatural(BigInteger.class, this::anyInteger, BigInteger.ZERO, BigInteger.TEN, BigInteger.TEN.negate());
         assertOrder(
                 BigDecimal.class,
                 Comparator.<BigDecimal>naturalOrder().thenComparing(BigDecimal::scale),
                 () -> new BigDecimal(anyInteger(), random.nextInt(-3, 4)),
-                Stream.of("0", "0.0", "1.0", "1.00", "-1.0", "-1.00", "-1.01", "1E+999999").map(BigDecimal::new).toList());
+                Stream.of("0", "0.0", "1.0", "1.00", "-1.0", "-1.00", "-1.01", "1E+999999")
+                        .map(BigDecimal::new)
+                        .toList());
         assertNatural(UUID.class, () -> new UUID(random.nextInt(-2, 2), random.nextLong()));
 
         assertThat(checksum.getValue()).isEqualTo(232222347L);

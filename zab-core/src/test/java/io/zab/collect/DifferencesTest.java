@@ -41,7 +41,9 @@ class DifferencesTest {
                 return Integer.compare(number, other.number);
             }
         }
-        List<Counted> keys = IntStream.range(0, 100_000).mapToObj(number -> new Counted(number, comparisons)).toList();
+        List<Counted> keys = IntStream.range(0, 100_000)
+                .mapToObj(number -> new Counted(number, comparisons))
+                .toList();
         PersistentMap<Counted, Counted> before = PersistentMap.ofSorted(keys, keys);
         PersistentMap<Counted, Counted> after = before.remove(keys.get(49_999)).remove(keys.get(7));
         comparisons.set(0);

@@ -176,7 +176,10 @@ public final class MountedRecord<S> implements MountListener {
 
     @Override
     public void onClosed() {
-        Running<S> started = running();
+        Running<S> started = running;
+        if (started == null) {
+            return; // An earlier mount has failed the start.
+        }
         stop(started);
         long until = System.nanoTime() + CLOSE_NANOS;
         started.workers().forEach(worker -> worker.awaitEnd(until));

@@ -118,7 +118,8 @@ class ViewConformanceTest {
         MapCodec codec = CODECS.get(map);
         PersistentMap<Key, Cell> tree = PersistentMap.empty();
         for (Map.Entry<String, String> entry : entries) {
-            tree = tree.put(new Key(codec.encodeKey(entry.getKey())), new Cell(1, codec.encodeValue(entry.getValue(), 1000)));
+            tree = tree.put(
+                    new Key(codec.encodeKey(entry.getKey())), new Cell(1, codec.encodeValue(entry.getValue(), 1000)));
         }
         return tree;
     }

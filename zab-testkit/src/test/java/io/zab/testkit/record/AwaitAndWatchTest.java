@@ -41,14 +41,16 @@ class AwaitAndWatchTest {
         try (var cluster = TestCluster.start(3, Shop::addTo)) {
             AtomicInteger tests = new AtomicInteger();
             List<CompletableFuture<Long>> waiters = IntStream.range(0, 10_000)
-                    .mapToObj(i -> cluster.get(1).await(
-                            shop -> {
-                                tests.incrementAndGet();
-                                return Optional.ofNullable(shop.counts().get("key " + i));
-                            },
-                            WAIT))
+                    .mapToObj(i -> cluster.get(1)
+                            .await(
+                                    shop -> {
+                                        tests.incrementAndGet();
+                                        return Optional.ofNullable(shop.counts().get("key " + i));
+                                    },
+                                    WAIT))
                     .toList();
-            CompletableFuture<Integer> scan = cluster.get(1).await(shop -> Optional.of(shop.counts().size()).filter(size -> size == 20), WAIT);
+            CompletableFuture<Integer> scan = cluster.get(1)
+                    .await(shop -> Optional.of(shop.counts().size()).filter(size -> size == 20), WAIT);
             cluster.await(() -> tests.get() == 10_000);
 
             for (int i = 0; i < 20; i++) {
@@ -69,9 +71,11 @@ class AwaitAndWatchTest {
             CompletableFuture<Long> patient = awaitKey(shop, "a");
             CompletableFuture<Long> open = awaitKey(shop, "b");
 
-            assertThat(failureOf(shop.await(all -> Optional.of(all.add("a")), WAIT))).hasMessageContaining("read-only");
+            assertThat(failureOf(shop.await(all -> Optional.of(all.add("a")), WAIT)))
+                    .hasMessageContaining("read-only");
             assertThat(failureOf(shop.await(_ -> null, WAIT))).hasMessageContaining("Optional.empty()");
-            assertThat(failureOf(shop.await(_ -> Optional.empty(), Duration.ofMillis(50)))).isInstanceOf(DeadlinePassedException.class);
+            assertThat(failureOf(shop.await(_ -> Optional.empty(), Duration.ofMillis(50))))
+                    .isInstanceOf(DeadlinePassedException.class);
             shop.update(all -> all.add("a")).join();
             assertThat(patient.join()).isEqualTo(1);
             cluster.stop(1);
@@ -81,7 +85,10 @@ class AwaitAndWatchTest {
 
     @Test
     void cancelledWaiterFreesItsPlace() {
-        try (var cluster = TestCluster.start(1, (ZabNodeBuilder builder) -> Shop.addTo(builder.outstandingMax(4, 1 << 24).waitForRoom(true)))) {
+        try (var cluster = TestCluster.start(
+                1,
+                (ZabNodeBuilder builder) ->
+                        Shop.addTo(builder.outstandingMax(4, 1 << 24).waitForRoom(true)))) {
             Replicated<Shop> shop = cluster.get(1);
             for (int i = 0; i < 100; i++) {
                 assertThat(awaitKey(shop, "never").cancel(false)).isTrue();
@@ -97,7 +104,8 @@ class AwaitAndWatchTest {
             cluster.isolate(behind);
             cluster.get(leader).update(shop -> shop.add("a")).join();
 
-            CompletableFuture<Boolean> seen = cluster.get(behind).await(shop -> Optional.of(shop.counts().containsKey("a")), WAIT);
+            CompletableFuture<Boolean> seen =
+                    cluster.get(behind).await(shop -> Optional.of(shop.counts().containsKey("a")), WAIT);
             cluster.heal();
 
             assertThat(seen.join()).isTrue();
@@ -112,7 +120,9 @@ class AwaitAndWatchTest {
 
             try (var _ = shop.watch(all -> all.counts().headMap("m"), this::note)) {
                 assertThat(List.of(events.take(), events.take())).containsExactly("a=1", "b=1");
-                cluster.get(2).execute(all -> List.of("z", "b").forEach(all::add)).join();
+                cluster.get(2)
+                        .execute(all -> List.of("z", "b").forEach(all::add))
+                        .join();
                 assertThat(events.take()).isEqualTo("b=2");
                 cluster.get(3).execute(all -> all.counts().clear()).join();
                 assertThat(List.of(events.take(), events.take())).containsExactly("a=removed", "b=removed");
@@ -126,7 +136,8 @@ class AwaitAndWatchTest {
 
     @Test
     void slowOrFailingListenerGetsTheLastValueAndDelaysNoUpdateOrWaiter() throws Exception {
-        try (var cluster = TestCluster.start(1, Shop::addTo); var blocker = new Blocker()) {
+        try (var cluster = TestCluster.start(1, Shop::addTo);
+                var blocker = new Blocker()) {
             Replicated<Shop> shop = cluster.get(1);
             shop.watch(Shop::counts, (key, value) -> {
                 note(key, value);
@@ -166,26 +177,34 @@ class AwaitAndWatchTest {
 
     @Test
     void waiterAndWatchFollowACatchUpBySnapshot() {
-        try (var cluster = TestCluster.start(3, (ZabNodeBuilder builder) -> Shop.addTo(builder.snapshotEvery(10, 1 << 20).segmentBytes(1 << 16)))) {
+        try (var cluster = TestCluster.start(
+                3,
+                (ZabNodeBuilder builder) ->
+                        Shop.addTo(builder.snapshotEvery(10, 1 << 20).segmentBytes(1 << 16)))) {
             int leader = cluster.awaitLeader();
             int behind = cluster.others(leader).getFirst();
             Map<String, Long> mirror = new ConcurrentHashMap<>();
             cluster.get(behind).watch(Shop::counts, (key, value) -> mirror.compute(key, (_, _) -> value.orElse(null)));
             cluster.get(leader).update(shop -> shop.add("old")).join();
             AtomicInteger tests = new AtomicInteger();
-            CompletableFuture<Long> waiter = cluster.get(behind).await(
-                    shop -> {
-                        tests.incrementAndGet();
-                        return Optional.ofNullable(shop.counts().get("new"));
-                    },
-                    WAIT);
+            CompletableFuture<Long> waiter = cluster.get(behind)
+                    .await(
+                            shop -> {
+                                tests.incrementAndGet();
+                                return Optional.ofNullable(shop.counts().get("new"));
+                            },
+                            WAIT);
             cluster.await(() -> tests.get() > 0 && mirror.containsKey("old"));
 
             cluster.isolate(behind);
-            cluster.get(leader).execute(shop -> shop.counts().put("new", shop.counts().remove("old"))).join();
+            cluster.get(leader)
+                    .execute(shop -> shop.counts().put("new", shop.counts().remove("old")))
+                    .join();
             for (int i = 0; i < 200; i++) {
                 byte fill = (byte) i;
-                cluster.get(leader).execute(shop -> shop.blobs().put(1L, new byte[20_000 + fill])).join();
+                cluster.get(leader)
+                        .execute(shop -> shop.blobs().put(1L, new byte[20_000 + fill]))
+                        .join();
             }
             cluster.heal();
 

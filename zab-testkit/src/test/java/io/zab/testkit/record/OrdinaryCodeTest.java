@@ -62,9 +62,13 @@ class OrdinaryCodeTest {
 
     @Test
     void valueThatIsChangedInPlaceIsStored() {
-        run(shop -> shop.carts().computeIfAbsent("a", _ -> new Cart(new ArrayList<>())).items().add("tea"));
+        run(shop -> shop.carts()
+                .computeIfAbsent("a", _ -> new Cart(new ArrayList<>()))
+                .items()
+                .add("tea"));
         run(shop -> shop.carts().get("a").items().add("jam"));
-        run(shop -> shop.carts().values().parallelStream().forEach(cart -> cart.items().add("egg")));
+        run(shop -> shop.carts().values().parallelStream()
+                .forEach(cart -> cart.items().add("egg")));
         run(shop -> shop.blobs().put(1L, new byte[2]));
         run(shop -> shop.blobs().get(1L)[1] = 7);
 
@@ -91,7 +95,7 @@ class OrdinaryCodeTest {
                 },
                 shop -> shop.counts().put("x", null),
                 shop -> shop.counts().get(null),
-                shop -> shop.blobs().containsKey((Object) 1),
+                shop -> shop.blobs().remove((Object) 1),
                 shop -> shop.carts().put("x", new Cart(Arrays.asList("a", null))),
                 shop -> shop.carts().get("full").items().add("d"),
                 shop -> shop.blobs().put(1L, new byte[2 << 20]),
@@ -130,7 +134,8 @@ class OrdinaryCodeTest {
     void returnedViewRefusesEveryUseButItsEntriesCanBeRead() {
         run(shop -> shop.add("a"));
         Collection<Long> values = here.update(shop -> shop.counts().values()).join();
-        List<Map.Entry<String, Long>> entries = here.update(shop -> List.copyOf(shop.counts().entrySet())).join();
+        List<Map.Entry<String, Long>> entries =
+                here.update(shop -> List.copyOf(shop.counts().entrySet())).join();
 
         assertThatIllegalStateException().isThrownBy(values::size).withMessageContaining("Return a copy");
         assertThatIllegalStateException().isThrownBy(() -> entries.getFirst().setValue(2L));
@@ -149,10 +154,15 @@ class OrdinaryCodeTest {
 
     @Test
     void functionCannotStartAnotherWriteButAStageCan() {
-        CompletableFuture<Long> nested = here.update(_ -> cluster.get(2).update(shop -> shop.add("nested"))).join();
-        here.execute(shop -> shop.add("first")).thenRun(() -> run(shop -> shop.add("second"))).join();
+        List<CompletableFuture<Long>> nested = new ArrayList<>();
+        run(_ -> nested.add(cluster.get(2).update(shop -> shop.add("nested"))));
+        here.execute(shop -> shop.add("first"))
+                .thenRun(() -> run(shop -> shop.add("second")))
+                .join();
 
-        assertThat(failureOf(nested)).isInstanceOf(NotAppliedException.class).hasMessageContaining("several times");
+        assertThat(failureOf(nested.getFirst()))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("several times");
         assertThat(there().counts()).containsOnlyKeys("first", "second");
     }
 
@@ -179,7 +189,12 @@ class OrdinaryCodeTest {
                 .toList();
         parts.forEach(CompletableFuture::join);
 
-        run(shop -> shop.counts().put("found", LongStream.range(0, 200_000).filter(shop.blobs()::containsKey).count()));
+        run(shop -> shop.counts()
+                .put(
+                        "found",
+                        LongStream.range(0, 200_000)
+                                .filter(shop.blobs()::containsKey)
+                                .count()));
 
         assertThat(there().counts()).containsEntry("found", 100_000L);
     }

@@ -64,6 +64,7 @@ record Shop(NavigableMap<String, Long> counts, Map<String, Cart> carts, Map<Long
     }
 
     static Throwable failureOf(CompletableFuture<?> future) {
-        return catchThrowableOfType(ExecutionException.class, () -> future.get(60, SECONDS)).getCause();
+        return catchThrowableOfType(ExecutionException.class, () -> future.get(60, SECONDS))
+                .getCause();
     }
 }

@@ -31,7 +31,8 @@ class UpdateLifecycleTest {
 
     @Test
     void functionRunsAgainIfAnotherNodeChangesWhatItRead() {
-        try (var cluster = TestCluster.start(3, Shop::addTo); var blocker = new Blocker()) {
+        try (var cluster = TestCluster.start(3, Shop::addTo);
+                var blocker = new Blocker()) {
             AtomicInteger runs = new AtomicInteger();
             CompletableFuture<Long> slow = cluster.get(1).update(shop -> {
                 runs.incrementAndGet();
@@ -49,7 +50,8 @@ class UpdateLifecycleTest {
 
     @Test
     void exceptionFromAStaleStateIsNotReported() {
-        try (var cluster = TestCluster.start(3, Shop::addTo); var blocker = new Blocker()) {
+        try (var cluster = TestCluster.start(3, Shop::addTo);
+                var blocker = new Blocker()) {
             CompletableFuture<String> first = cluster.get(1).update(shop -> {
                 blocker.block();
                 return shop.counts().firstKey();
@@ -65,12 +67,15 @@ class UpdateLifecycleTest {
     @Test
     void updatesOfAllNodesToOneKeyKeepTheirOrderAndApplyOnce() {
         try (var cluster = TestCluster.start(3, Shop::addTo)) {
-            List<List<CompletableFuture<Long>>> byNode = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            List<List<CompletableFuture<Long>>> byNode =
+                    List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
             for (int i = 0; i < 3000; i++) {
                 byNode.get(i % 3).add(cluster.get(i % 3 + 1).update(shop -> shop.add("a")));
             }
 
-            List<List<Long>> results = byNode.stream().map(all -> all.stream().map(CompletableFuture::join).toList()).toList();
+            List<List<Long>> results = byNode.stream()
+                    .map(all -> all.stream().map(CompletableFuture::join).toList())
+                    .toList();
             assertThat(results).allSatisfy(own -> assertThat(own).isSorted());
             assertThat(results.stream().flatMap(List::stream).sorted().toList())
                     .isEqualTo(LongStream.rangeClosed(1, 3000).boxed().toList());
@@ -81,7 +86,8 @@ class UpdateLifecycleTest {
 
     @Test
     void deadlineAndCancellationWithdrawUpdatesBehindAStalledFunction() {
-        try (var cluster = TestCluster.start(1, Shop::addTo); var blocker = new Blocker()) {
+        try (var cluster = TestCluster.start(1, Shop::addTo);
+                var blocker = new Blocker()) {
             Replicated<Shop> shop = cluster.get(1);
             CompletableFuture<Void> stalled = shop.execute(all -> {
                 blocker.block();
@@ -137,10 +143,13 @@ class UpdateLifecycleTest {
 
     @Test
     void surplusUpdatesAreRefusedAndCapacityReturns() {
-        try (var cluster = TestCluster.start(1, (ZabNodeBuilder builder) -> Shop.addTo(builder.outstandingMax(8, 1 << 24)));
+        try (var cluster = TestCluster.start(
+                        1, (ZabNodeBuilder builder) -> Shop.addTo(builder.outstandingMax(8, 1 << 24)));
                 var blocker = new Blocker()) {
             Replicated<Shop> shop = cluster.get(1);
-            List<CompletableFuture<Void>> accepted = IntStream.range(0, 8).mapToObj(_ -> shop.execute(_ -> blocker.block())).toList();
+            List<CompletableFuture<Void>> accepted = IntStream.range(0, 8)
+                    .mapToObj(_ -> shop.execute(_ -> blocker.block()))
+                    .toList();
 
             assertThat(failureOf(shop.update(all -> all.add("a")))).isInstanceOf(OverloadedException.class);
             blocker.close();
@@ -152,22 +161,30 @@ class UpdateLifecycleTest {
 
     @Test
     void tenThousandVirtualThreadsWaitForRoom() throws Exception {
-        try (var cluster = TestCluster.start(3, (ZabNodeBuilder builder) -> Shop.addTo(builder.outstandingMax(256, 1 << 24).waitForRoom(true)));
+        try (var cluster = TestCluster.start(
+                        3,
+                        (ZabNodeBuilder builder) ->
+                                Shop.addTo(builder.outstandingMax(256, 1 << 24).waitForRoom(true)));
                 var callers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Long>> results = IntStream.range(0, 10_000)
-                    .mapToObj(i -> callers.submit(() -> cluster.get(i % 3 + 1).update(shop -> shop.add("key " + i % 10)).get()))
+                    .mapToObj(i -> callers.submit(() -> cluster.get(i % 3 + 1)
+                            .update(shop -> shop.add("key " + i % 10))
+                            .get()))
                     .toList();
             for (Future<Long> result : results) {
                 result.get();
             }
 
-            assertThat(cluster.get(1).read().join().counts().values()).hasSize(10).containsOnly(1000L);
+            assertThat(cluster.get(1).read().join().counts().values())
+                    .hasSize(10)
+                    .containsOnly(1000L);
         }
     }
 
     @Test
     void closeEndsEveryUpdateAndTheRecordsThreads() {
-        try (var cluster = TestCluster.start(1, Shop::addTo); var blocker = new Blocker()) {
+        try (var cluster = TestCluster.start(1, Shop::addTo);
+                var blocker = new Blocker()) {
             Replicated<Shop> shop = cluster.get(1);
             Thread updater = shop.update(_ -> Thread.currentThread()).join();
             CompletableFuture<Void> stalled = shop.execute(_ -> blocker.block());
@@ -184,7 +201,9 @@ class UpdateLifecycleTest {
 
     @Test
     void blockedStageDelaysNoOtherCaller() {
-        try (var cluster = TestCluster.start(1, Shop::addTo); var first = new Blocker(); var stage = new Blocker()) {
+        try (var cluster = TestCluster.start(1, Shop::addTo);
+                var first = new Blocker();
+                var stage = new Blocker()) {
             Replicated<Shop> shop = cluster.get(1);
             var _ = shop.execute(_ -> first.block()).thenRun(stage::block);
             first.close();
