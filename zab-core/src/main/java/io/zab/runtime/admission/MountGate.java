@@ -50,7 +50,8 @@ public final class MountGate {
     private final ArrayDeque<PendingProposal<?>> refused = new ArrayDeque<>();
 
     private final DelayedProposals delayed;
-    private final WriteBacklog backlog;
+    private final Permits permits;
+    private WriteBacklog backlog = WriteBacklog.NONE;
     private Standing standing = Standing.UNCHECKED;
     private long expiredAtNanos = System.nanoTime();
 
@@ -90,7 +91,7 @@ public final class MountGate {
                 costs,
                 System::nanoTime,
                 log.metrics()::onDelayed);
-        this.backlog = new WriteBacklog(delayed.waiting(), permits::isHalfFull);
+        this.permits = permits;
     }
 
     /** The state of a node that is not ready may lack the newest sessions. */
@@ -209,6 +210,9 @@ public final class MountGate {
 
     /** Once per round, after all inputs. */
     public void advance(Peer peer, Effects effects, long now) {
+        if (backlog.bytesMax() != permits.bytesMax() || backlog.requestsMax() != permits.requestsMax()) {
+            backlog = new WriteBacklog(delayed.waiting(), permits.requestsMax(), permits.bytesMax());
+        }
         peer.watchBacklog(backlog);
         delayed.release(peer::submit);
         if (!hasJoined && board.peer().established()) {

@@ -12,6 +12,10 @@ import io.zab.Role;
 import io.zab.protocol.LeftBehind;
 import io.zab.protocol.LeftBehind.Cause;
 import io.zab.protocol.WriteBacklog;
+import io.zab.protocol.WriteRequest;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,14 +25,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rule L14: the wait for slow nodes ends before it fails a write, and no sooner. {@link ImportLab} throws if a write fails. */
 class PressingWriteWaitTest {
     private final ImportLab lab = new ImportLab(/* waitsForSlowNodes= */ true);
-    private boolean halfFull;
+    /** The writes that the watched node still delays. */
+    private final List<WriteRequest> delayed = new ArrayList<>();
+
+    private record LargeWrite(ByteBuffer payload, long deadlineNanos, boolean failsWhenFull) implements WriteRequest {}
+
+    private void fillHalfOfThePermits() {
+        delayed.addAll(Collections.nCopies(100, new LargeWrite(ByteBuffer.allocate(1 << 20), 0, true)));
+    }
 
     private int runSteadyLoad(int seconds, int slow) {
         return lab.run(seconds, slow, 1_000, Integer.MAX_VALUE).written();
     }
 
     private void watchPermits(int node) {
-        lab.cluster.node(node).peer.watchBacklog(new WriteBacklog(List.of(), () -> halfFull));
+        lab.cluster.node(node).peer.watchBacklog(new WriteBacklog(delayed, Integer.MAX_VALUE, 198L << 20));
     }
 
     @ParameterizedTest
@@ -51,7 +62,7 @@ class PressingWriteWaitTest {
         lab.runImport(3, OBSERVER);
         assertThat(lab.leftBehind()).isNull();
 
-        halfFull = true;
+        fillHalfOfThePermits();
         lab.runImport(0.5, OBSERVER);
 
         assertThat(lab.leftBehind().cause()).isEqualTo(Cause.PRESSING_WRITE);
@@ -62,9 +73,9 @@ class PressingWriteWaitTest {
     void backlogThatHasDrainedDoesNotEndALaterWait(int writer) {
         lab.importer = writer;
         watchPermits(writer);
-        halfFull = true;
+        fillHalfOfThePermits();
         lab.runImport(1, OBSERVER);
-        halfFull = false;
+        delayed.clear();
 
         lab.slowDown(OBSERVER);
         lab.runImport(5, OBSERVER);
@@ -75,11 +86,11 @@ class PressingWriteWaitTest {
     @Test
     void leaderWaitsAgainAfterAMinute() {
         watchPermits(LEADER);
-        halfFull = true;
+        fillHalfOfThePermits();
         lab.slowDown(OBSERVER);
         lab.runImport(3, OBSERVER);
         assertThat(lab.leftBehind()).isNotNull();
-        halfFull = false;
+        delayed.clear();
         lab.cluster.runRounds(6_000);
 
         assertThat(lab.runImport(10, OBSERVER).lagRecordsMax()).isLessThanOrEqualTo(LEAD_RECORDS + 10);
@@ -147,7 +158,7 @@ class PressingWriteWaitTest {
     void pressingWriteEndsANewLeadersWaitForAnArrivingNode() {
         lab.importer = 1;
         watchPermits(1);
-        halfFull = true;
+        fillHalfOfThePermits();
         // The observer stays connected, but needs several round trips to synchronise.
         lab.cluster.delayMillis = (from, to) -> from == OBSERVER || to == OBSERVER ? 200 : 0;
         lab.cluster.runRounds(100);

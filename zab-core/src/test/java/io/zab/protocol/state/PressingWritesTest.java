@@ -25,7 +25,10 @@ class PressingWritesTest {
     }
 
     private static boolean arePressing(long now, boolean halfFull, List<Write> writes) {
-        var pressing = new PressingWrites(new WriteBacklog(List.of(), () -> halfFull), now, BATCH_BYTES);
+        var pressing = new PressingWrites(
+                new WriteBacklog(List.of(), halfFull ? writes.size() : Integer.MAX_VALUE, Long.MAX_VALUE),
+                now,
+                BATCH_BYTES);
         writes.forEach(pressing::add);
         return pressing.found();
     }
@@ -60,15 +63,27 @@ class PressingWritesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void halfOfThePermitsIsPressingUnlessTheCallerWaitsForOne(boolean failsWhenFull) {
-        assertThat(arePressing(0, /* halfFull= */ true, List.of(new Write(MS, MS, failsWhenFull))))
+        assertThat(arePressing(
+                        0, /* halfFull= */ true, List.of(new Write(MS, MS, failsWhenFull), new Write(MS, MS, false))))
                 .isEqualTo(failsWhenFull);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 300, false", "2, 4, 1000, false", "3, 4, 10000, true", "2, 4, 999, true"})
+    void heldWritesArePressingAboveHalfOfTheCountOrBytesButOneIsNot(
+            int count, int requestsMax, long bytesMax, boolean pressing) {
+        var held = Collections.nCopies(count, new Write(MS, MS, /* failsWhenFull= */ true));
+
+        assertThat(new PressingWrites(new WriteBacklog(held, requestsMax, bytesMax), 0, BATCH_BYTES).found())
+                .isEqualTo(pressing);
     }
 
     @Test
     void writeThatTheDriverStillDelaysIsPressingToo() {
         var late = new Write(10_000 * MS, 10_000 * MS, /* failsWhenFull= */ false);
 
-        assertThat(new PressingWrites(new WriteBacklog(List.of(late), () -> false), 5_000 * MS, BATCH_BYTES).found())
+        assertThat(new PressingWrites(new WriteBacklog(List.of(late), 100, Long.MAX_VALUE), 5_000 * MS, BATCH_BYTES)
+                        .found())
                 .isTrue();
     }
 }

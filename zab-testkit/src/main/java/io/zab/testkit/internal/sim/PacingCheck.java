@@ -118,7 +118,7 @@ final class PacingCheck {
     }
 
     private void writeWithinPermits(SimProcess writer, int perSecond, int permits) {
-        var backlog = new WriteBacklog(List.of(), () -> writer.clients().outstanding() > permits / 2);
+        var backlog = new WriteBacklog(List.of(), permits, Long.MAX_VALUE);
         writer.input(watched -> watched.peer().watchBacklog(backlog));
         repeat(perSecond, () -> {
             if (writer.clients().outstanding() >= permits) {
