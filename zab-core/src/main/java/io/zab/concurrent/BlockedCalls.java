@@ -2,7 +2,7 @@ package io.zab.concurrent;
 
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -14,16 +14,19 @@ public final class BlockedCalls {
     private static final int FRAMES_MAX = 40;
 
     private static final class Call {
+        final Thread thread = Thread.currentThread();
         long checks;
     }
 
-    private final Map<Thread, Call> running = new ConcurrentHashMap<>();
+    /** By thread id. A hash map would lock its bins, and virtual threads make calls too. */
+    private final Map<Long, Call> running = new ConcurrentSkipListMap<>();
+
     private long quietChecksLeft;
 
     /** Watches the calling thread until {@link #end}. Returns false if an enclosing call is watched already, or the heap is full. */
     public boolean begin() {
         try {
-            return running.putIfAbsent(Thread.currentThread(), new Call()) == null;
+            return running.putIfAbsent(Thread.currentThread().threadId(), new Call()) == null;
         } catch (OutOfMemoryError e) {
             return false; // The call must still run.
         }
@@ -32,18 +35,18 @@ public final class BlockedCalls {
     /** @param begun the result of {@link #begin} */
     public void end(boolean begun) {
         if (begun) {
-            running.remove(Thread.currentThread());
+            running.remove(Thread.currentThread().threadId());
         }
     }
 
     /** Describes the thread of each call that has outlasted {@code checksMax} checks, once. Reports are {@code quietChecks} apart. */
     public void check(int checksMax, int quietChecks, Consumer<String> reports) {
         quietChecksLeft--;
-        running.forEach((thread, call) -> {
+        running.values().forEach(call -> {
             if (++call.checks > checksMax && quietChecksLeft <= 0) {
                 call.checks = Long.MIN_VALUE;
                 quietChecksLeft = quietChecks;
-                reports.accept(describe(thread));
+                reports.accept(describe(call.thread));
             }
         });
     }

@@ -55,14 +55,16 @@ public final class LeaseClock {
         return TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong());
     }
 
-    private synchronized Comparison compare() {
-        Comparison before = last;
-        Comparison now = measure();
-        long gap = now.uptimeLead().isPresent() && before.uptimeLead().isPresent()
-                ? now.uptimeLead().getAsLong() - before.uptimeLead().getAsLong()
-                : now.wallLead() - before.wallLead();
-        last = new Comparison(now.wallLead(), now.uptimeLead(), before.suspendedNanos() + Math.max(0, gap));
-        return last;
+    private Comparison compare() {
+        return Pinned.callLocked(this, () -> {
+            Comparison before = last;
+            Comparison now = measure();
+            long gap = now.uptimeLead().isPresent() && before.uptimeLead().isPresent()
+                    ? now.uptimeLead().getAsLong() - before.uptimeLead().getAsLong()
+                    : now.wallLead() - before.wallLead();
+            last = new Comparison(now.wallLead(), now.uptimeLead(), before.suspendedNanos() + Math.max(0, gap));
+            return last;
+        });
     }
 
     /** A pause between the readings would falsify the leads, so it takes the quickest of a few attempts. */

@@ -55,13 +55,13 @@ public abstract class StageExecutor implements Executor {
         if (isKnownStalled()) {
             return true;
         }
-        synchronized (this) {
+        return Pinned.callLocked(this, () -> {
             long current = progress.get();
             if (stall.advance(true, current, System.nanoTime())) {
                 stalledAtProgress = current;
             }
             return stall.isStalled();
-        }
+        });
     }
 
     /** Returns whether the calling thread runs stages in place of this executor. */

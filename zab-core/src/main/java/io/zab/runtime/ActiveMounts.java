@@ -1,6 +1,6 @@
 package io.zab.runtime;
 
-import io.zab.concurrent.Blocking;
+import io.zab.concurrent.Signal;
 import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Nanos;
@@ -25,9 +25,9 @@ final class ActiveMounts {
     private volatile boolean isNewCluster;
     private final Map<Integer, Integer> activeVersions = new ConcurrentHashMap<>();
 
-    // Guarded by this.
-    private @Nullable String missing;
-    private boolean stopped;
+    private final Signal changed = new Signal();
+    private volatile @Nullable String missing;
+    private volatile boolean stopped;
 
     ActiveMounts(StatusBoard board, Duration followerTimeout) {
         this.board = board;
@@ -45,14 +45,14 @@ final class ActiveMounts {
         activeVersions.put(active.id(), active.version());
     }
 
-    synchronized void publishMissing(@Nullable String reason) {
+    void publishMissing(@Nullable String reason) {
         missing = reason;
-        notifyAll();
+        changed.wakeAll();
     }
 
-    synchronized void stop() {
+    void stop() {
         stopped = true;
-        notifyAll();
+        changed.wakeAll();
     }
 
     int activeVersion(int id) {
@@ -75,8 +75,10 @@ final class ActiveMounts {
     }
 
     /** Returns why a node that is otherwise ready still waits for the mounts of its new cluster, or null. */
-    synchronized @Nullable String describeFirstActivation() {
-        return missing != null && firstActivationNanosLeft() > 0 ? "the cluster is new, and " + missing : null;
+    @Nullable
+    String describeFirstActivation() {
+        String reason = missing;
+        return reason != null && firstActivationNanosLeft() > 0 ? "the cluster is new, and " + reason : null;
     }
 
     /** Waits until the node is ready, and then for the mounts of a new cluster. Inactive mounts cause no exception. */
@@ -86,7 +88,7 @@ final class ActiveMounts {
         long now = System.nanoTime();
         long left = Math.min(until - now, firstActivationNanosLeft());
         if (left > 0) {
-            Blocking.await(() -> awaitActiveOrStopped(now + left));
+            awaitActiveOrStopped(now + left);
         }
     }
 
@@ -95,23 +97,17 @@ final class ActiveMounts {
         if (!board.awaitReadyOrSuspended(timeout)) {
             return; // The application must finish its start, because only a running node can be repaired.
         }
-        Blocking.await(() -> awaitActiveOrStopped(until));
-        synchronized (this) {
-            if (missing != null && !stopped) {
-                throw new TimeoutException(
-                        board.nodeLabel() + " waited " + Nanos.millis(timeout) + " ms, but " + missing);
-            }
-            if (missing == null) {
-                return;
-            }
+        awaitActiveOrStopped(until);
+        String reason = missing;
+        if (reason == null) {
+            return;
+        } else if (!stopped) {
+            throw new TimeoutException(board.nodeLabel() + " waited " + Nanos.millis(timeout) + " ms, but " + reason);
         }
         board.awaitReady(Duration.ZERO); // Throws the reason why the node stopped.
     }
 
-    private synchronized boolean awaitActiveOrStopped(long until) throws InterruptedException {
-        while (missing != null && !stopped && until - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
-        }
-        return missing == null || stopped;
+    private void awaitActiveOrStopped(long until) throws InterruptedException {
+        changed.await(until, () -> missing == null || stopped);
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.concurrent.LogRelay;
 import io.zab.concurrent.Waiting;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.log.LogThread;
@@ -49,7 +50,13 @@ final class NodeThreads {
         this.callbacks = requests.callbacks();
         this.nodeLog = scope.log();
         StopSignal stop = scope.stop();
-        this.protocol = Threads.daemon(nodeLog.threadName("protocol"), protocol);
+        this.protocol = Threads.daemon(nodeLog.threadName("protocol"), () -> {
+            try {
+                protocol.run();
+            } finally {
+                LogRelay.release();
+            }
+        });
         this.log = Threads.daemon(nodeLog.threadName("log"), () -> run(log, stop));
         this.apply = Threads.daemon(nodeLog.threadName("apply"), () -> run(machines.apply(), stop));
         this.watchdog =
@@ -81,7 +88,13 @@ final class NodeThreads {
         }
         log.start();
         apply.start();
-        protocol.start();
+        LogRelay.retain();
+        try {
+            protocol.start();
+        } catch (OutOfMemoryError threadLimit) {
+            LogRelay.release();
+            throw threadLimit;
+        }
         try {
             watchdog.start();
         } catch (OutOfMemoryError threadLimit) {

@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
+import io.zab.concurrent.Pinned;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.control.Control;
 import io.zab.runtime.request.Callbacks;
@@ -39,18 +40,20 @@ final class UpgradeRequests {
         return control.isUpgradeHeld();
     }
 
-    synchronized CompletableFuture<@Nullable Void> finish(Duration deadline) {
-        if (open.size() >= OPEN_MAX) {
-            return ZabFuture.<@Nullable Void>failed(new OverloadedException(
-                    "Not applied: " + OPEN_MAX + " requests to finish the upgrade are running. Wait for them"));
-        }
-        long until = Nanos.until(deadline);
-        ZabFuture<@Nullable Void> future = new ZabFuture<>(callbacks.stages());
-        if (!mailbox.put(peer -> control.finishUpgrade(until, obstacles -> complete(future, obstacles)))) {
-            return ZabFuture.<@Nullable Void>failed(new NodeClosedException("Not applied: the node has stopped"));
-        }
-        open.add(future);
-        return future;
+    CompletableFuture<@Nullable Void> finish(Duration deadline) {
+        return Pinned.callLocked(this, () -> {
+            if (open.size() >= OPEN_MAX) {
+                return ZabFuture.<@Nullable Void>failed(new OverloadedException(
+                        "Not applied: " + OPEN_MAX + " requests to finish the upgrade are running. Wait for them"));
+            }
+            long until = Nanos.until(deadline);
+            ZabFuture<@Nullable Void> future = new ZabFuture<>(callbacks.stages());
+            if (!mailbox.put(peer -> control.finishUpgrade(until, obstacles -> complete(future, obstacles)))) {
+                return ZabFuture.<@Nullable Void>failed(new NodeClosedException("Not applied: the node has stopped"));
+            }
+            open.add(future);
+            return future;
+        });
     }
 
     /** Call this after the mailbox is closed. */

@@ -1,16 +1,16 @@
 package io.zab.storage;
 
+import io.zab.concurrent.RelayedLogger;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the file for a segment roll. A roll can be postponed, for example while the process is out of file
  * descriptors, because the current segment can grow. Confined to the log thread.
  */
 final class SegmentCreator {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentCreator.class);
+    private static final Logger LOG = RelayedLogger.of(SegmentCreator.class);
 
     private final Disk disk;
     private boolean postponed;

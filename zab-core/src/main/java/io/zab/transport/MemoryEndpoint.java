@@ -1,6 +1,7 @@
 package io.zab.transport;
 
 import io.zab.PeerId;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import io.zab.message.Message;
 import java.util.ArrayList;
@@ -11,11 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One peer's side of an {@link InMemoryNetwork}. Only the network's thread calls its listener. */
 final class MemoryEndpoint implements Endpoint {
-    private static final Logger LOG = LoggerFactory.getLogger(InMemoryNetwork.class);
+    private static final Logger LOG = RelayedLogger.of(InMemoryNetwork.class);
 
     final PeerId peer;
     final Supplier<Hello> hello;

@@ -1,6 +1,7 @@
 package io.zab.transport;
 
 import io.zab.PeerId;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.message.Message;
 import io.zab.transport.NetworkFaults.Pair;
 import java.time.Duration;
@@ -14,11 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Makes and breaks the links of an {@link InMemoryNetwork}, and delivers their messages. */
 final class MemorySwitch {
-    private static final Logger LOG = LoggerFactory.getLogger(InMemoryNetwork.class);
+    private static final Logger LOG = RelayedLogger.of(InMemoryNetwork.class);
 
     /** The delay before reconnecting a broken link, and the initial backoff after a refusal. */
     private static final long REDIAL_NANOS = Duration.ofMillis(20).toNanos();

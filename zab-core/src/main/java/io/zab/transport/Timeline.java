@@ -1,19 +1,19 @@
 package io.zab.transport;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The single thread of an {@link InMemoryNetwork}. Runs tasks in order of due time, then of submission. The thread runs
  * while it is {@linkplain #retain() retained}.
  */
 final class Timeline {
-    private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
+    private static final Logger LOG = RelayedLogger.of(Timeline.class);
 
     private record Task(long dueNanos, long number, Runnable run) {
         // Compare by difference, because nanoTime may wrap.

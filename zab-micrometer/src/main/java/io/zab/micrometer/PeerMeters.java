@@ -27,8 +27,13 @@ final class PeerMeters implements MetricsListener {
         this.node = node;
     }
 
+    /** The node calls this in a round, which must not wait for the registry's lock. */
     @Override
-    public synchronized void onPeersChanged() {
+    public void onPeersChanged() {
+        Thread.ofPlatform().name("zab-peer-meters").daemon().start(this::update);
+    }
+
+    synchronized void update() {
         if (!closed) {
             keepOnly(node.status().peers().stream().map(NodeStatus.Peer::id).toList());
         }

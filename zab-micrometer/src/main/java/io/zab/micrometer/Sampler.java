@@ -2,6 +2,7 @@ package io.zab.micrometer;
 
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,6 +15,7 @@ final class Sampler {
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier events;
+    private final AtomicBoolean starting = new AtomicBoolean();
     private volatile long windowStart;
     private volatile int oneIn = 1;
     private long eventsAtStart;
@@ -26,14 +28,19 @@ final class Sampler {
 
     /** Returns whether to time the event that began at {@code nanos}. Reads no clock. */
     boolean takes(long nanos) {
-        if (nanos - windowStart >= WINDOW_NANOS) {
-            startWindow(nanos);
+        // One caller starts the window, and no other waits for it.
+        if (nanos - windowStart >= WINDOW_NANOS && starting.compareAndSet(false, true)) {
+            try {
+                startWindow(nanos);
+            } finally {
+                starting.set(false);
+            }
         }
         int bound = oneIn;
         return bound == 1 || ThreadLocalRandom.current().nextInt(bound) == 0;
     }
 
-    private synchronized void startWindow(long nanos) {
+    private void startWindow(long nanos) {
         long elapsed = nanos - windowStart;
         if (elapsed >= WINDOW_NANOS) {
             long count = events.getAsLong();

@@ -53,7 +53,7 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
         PeerMeters peers = new PeerMeters(meters, node);
         // Listen first, so that no change falls between the two calls.
         node.addMetricsListener(peers);
-        peers.onPeersChanged();
+        peers.update();
         bindings.add(new Binding(registry, meters, events, peers));
     }
 

@@ -329,6 +329,10 @@ class SessionTest {
         List<CompletableFuture<Hold>> waits = IntStream.range(0, Limits.CLAIMS_PER_SESSION)
                 .mapToObj(i -> lock.acquire())
                 .toList();
+        assertThatThrownBy(() -> cluster.await(lock.acquire()))
+                .as("while the requests are in flight")
+                .hasCauseInstanceOf(OverloadedException.class);
+        cluster.run();
         assertThatThrownBy(() -> cluster.await(lock.acquire())).hasCauseInstanceOf(LimitExceededException.class);
         assertThat(waits).filteredOn(CompletableFuture::isDone).hasSize(1);
     }

@@ -1,9 +1,9 @@
 package io.zab.sqlite;
 
+import io.zab.concurrent.RelayedLogger;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.sql.SQLException;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /** Checks a database's pages and indexes for a backup, which copies them unread. */
@@ -36,7 +36,7 @@ final class Integrity {
                 throw e;
             }
             // An expression of the schema fails for some row.
-            LoggerFactory.getLogger(Sqlite.class).warn("A backup's integrity check ended early: {}", e.getMessage());
+            RelayedLogger.of(Sqlite.class).warn("A backup's integrity check ended early: {}", e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.zab.sqlite;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /**
@@ -29,7 +29,7 @@ import org.sqlite.SQLiteErrorCode;
  * discard the WAL, which has the only durable copy of the pages.
  */
 final class PageFlusher implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
+    private static final Logger LOG = RelayedLogger.of(SqliteStateMachine.class);
 
     /** Less than this is not worth another round. */
     private static final long REMAINDER_BYTES = 1 << 20;

@@ -4,10 +4,13 @@ import static io.zab.sqlite.WriteAheadLog.KEPT_BYTES;
 import static io.zab.sqlite.WriteAheadLog.LARGE_BYTES;
 import static io.zab.sqlite.WriteAheadLog.ORDINARY_BYTES;
 
+import io.zab.concurrent.Pinned;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the open views of a database, and delays new queries until SQLite can reset a large WAL. Thread-safe.
@@ -22,6 +25,7 @@ final class QueryAdmission {
     private static final int LATE_FLUSHES_MAX = 2;
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final WriteAheadLog wal;
     private final OpenQueries queries = new OpenQueries();
@@ -58,19 +62,41 @@ final class QueryAdmission {
      * @param waitNanos a third of the query's time. If the WAL keeps growing, a query that may be one of the long ones waits longer
      */
     void admit(Object query, long waitNanos, BooleanSupplier cancelled) throws SQLException {
-        synchronized (wal) {
+        var arrival = new Arrival(query, waitNanos, cancelled);
+        while (!Pinned.callLocked(wal, arrival::tryAdmit)) {
+            LockSupport.parkNanos(this, POLL_NANOS);
+        }
+    }
+
+    /** A query that asks for admission. */
+    private final class Arrival {
+        private final Object query;
+        private final long waitNanos;
+        private final BooleanSupplier cancelled;
+        private @Nullable Long until;
+
+        Arrival(Object query, long waitNanos, BooleanSupplier cancelled) {
+            this.query = query;
+            this.waitNanos = waitNanos;
+            this.cancelled = cancelled;
+        }
+
+        /** Returns false if a virtual thread must wait. It does so without the monitor, because the open queries may need its carrier. */
+        boolean tryAdmit() throws SQLException {
             long now = System.nanoTime();
+            long end = until != null ? until : now + allowedNanos();
+            until = end;
             try {
-                long allowed = wal.bytes() > 2 * LARGE_BYTES && mayBeLong(waitNanos)
-                        ? Math.max(waitNanos, 2 * longestNanos)
-                        : waitNanos;
-                for (long until = now + allowed; awaitsReset(waitNanos); now = System.nanoTime()) {
+                for (; awaitsReset(waitNanos); now = System.nanoTime()) {
                     long oldest = queries.isEmpty() ? now : queries.oldestBegan();
-                    long left = Math.min(until - now, oldest + Math.max(SECOND, 2 * longestNanos) - now);
+                    long left = Math.min(end - now, oldest + Math.max(SECOND, 2 * longestNanos) - now);
                     if (left <= 0 || cancelled.getAsBoolean()) {
                         break;
                     } else if (!hasViews() && !wal.isWriting()) {
                         wal.resetIfUnread();
+                    } else if (Thread.currentThread().isVirtual()
+                            && !Thread.currentThread().isInterrupted()) {
+                        return false;
                     } else {
                         TimeUnit.NANOSECONDS.timedWait(wal, Math.min(left, SECOND / 10));
                     }
@@ -82,6 +108,13 @@ final class QueryAdmission {
             }
             wal.requireReadable();
             queries.add(query, now, wal.bytes());
+            return true;
+        }
+
+        private long allowedNanos() {
+            return wal.bytes() > 2 * LARGE_BYTES && mayBeLong(waitNanos)
+                    ? Math.max(waitNanos, 2 * longestNanos)
+                    : waitNanos;
         }
     }
 
@@ -95,7 +128,7 @@ final class QueryAdmission {
     }
 
     void release(Object query) {
-        synchronized (wal) {
+        Pinned.runLocked(wal, () -> {
             Long nanos = queries.remove(query, System.nanoTime());
             if (nanos != null && wal.bytes() > KEPT_BYTES) {
                 longestNanos = Math.max(longestNanos, nanos);
@@ -103,7 +136,7 @@ final class QueryAdmission {
             if (flushesForQueries || wal.bytes() > KEPT_BYTES) {
                 wal.notifyAll();
             }
-        }
+        });
     }
 
     // ---- The WAL, which holds its monitor during these calls

@@ -1,6 +1,7 @@
 package io.zab.sqlite;
 
 import io.zab.Transaction;
+import io.zab.concurrent.RelayedLogger;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -8,11 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs each likely mistake in an application once, because its proposers may ignore their rejections. Not thread-safe. */
 final class Warnings {
-    private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
+    private static final Logger LOG = RelayedLogger.of(SqliteStateMachine.class);
     private static final int KINDS_MAX = 256;
 
     private final Set<Integer> statements = new HashSet<>();

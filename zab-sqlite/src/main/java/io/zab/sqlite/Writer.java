@@ -1,11 +1,11 @@
 package io.zab.sqlite;
 
 import io.zab.Transaction;
+import io.zab.concurrent.RelayedLogger;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteCommitListener;
 
 /**
@@ -200,7 +200,7 @@ final class Writer implements AutoCloseable {
         }
         journalsInMemory = true;
         health.failure = null;
-        LoggerFactory.getLogger(SqliteStateMachine.class)
+        RelayedLogger.of(SqliteStateMachine.class)
                 .warn(
                         "SQLite keeps its temporary data in memory from now on, after {}. To save memory, set SQLITE_TMPDIR to a larger folder",
                         cause.toString());

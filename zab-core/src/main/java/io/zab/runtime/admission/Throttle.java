@@ -1,5 +1,6 @@
 package io.zab.runtime.admission;
 
+import io.zab.concurrent.Pinned;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -73,19 +74,21 @@ final class Throttle {
         }
     }
 
-    private synchronized void startSample(long now, int requests, int ordinary, long bytes) {
-        if (remaining > 0) {
-            return;
-        }
-        long withoutLast = bytes - bytes / Math.max(1, ordinary);
-        sampleAtMinimum = isActive() && isNear(ordinary, REQUESTS_MIN) && isNear(withoutLast, BYTES_MIN);
-        sampleStart = now;
-        sampleSize = requests;
-        remaining = requests;
-        if (!isActive()) {
-            baseNanos = 0;
-            limit = 0;
-        }
+    private void startSample(long now, int requests, int ordinary, long bytes) {
+        Pinned.runLocked(this, () -> {
+            if (remaining > 0) {
+                return;
+            }
+            long withoutLast = bytes - bytes / Math.max(1, ordinary);
+            sampleAtMinimum = isActive() && isNear(ordinary, REQUESTS_MIN) && isNear(withoutLast, BYTES_MIN);
+            sampleStart = now;
+            sampleSize = requests;
+            remaining = requests;
+            if (!isActive()) {
+                baseNanos = 0;
+                limit = 0;
+            }
+        });
     }
 
     /** Concurrent callers can overshoot a limit a little. */
@@ -117,20 +120,22 @@ final class Throttle {
         }
     }
 
-    private synchronized void measure(int requests, int outstanding) {
-        long now = clock.getAsLong();
-        if (hasLapsed(now)) {
-            limit = OFF;
-            remaining = 0;
-        } else if (remaining > 0) {
-            // Concurrent attempts can inflate the size of a sample.
-            remaining = Math.min(remaining - requests, outstanding);
-            if (remaining <= 0) {
-                long latency = Math.max(1, now - sampleStart);
-                baseNanos = sampleAtMinimum ? latency : Math.min(baseNanos, latency);
-                long wanted = baseNanos + timeoutNanos / DELAYS_PER_TIMEOUT;
-                limit = (long) (sampleSize * Math.min(GROWTH_MAX, (double) wanted / latency));
+    private void measure(int requests, int outstanding) {
+        Pinned.runLocked(this, () -> {
+            long now = clock.getAsLong();
+            if (hasLapsed(now)) {
+                limit = OFF;
+                remaining = 0;
+            } else if (remaining > 0) {
+                // Concurrent attempts can inflate the size of a sample.
+                remaining = Math.min(remaining - requests, outstanding);
+                if (remaining <= 0) {
+                    long latency = Math.max(1, now - sampleStart);
+                    baseNanos = sampleAtMinimum ? latency : Math.min(baseNanos, latency);
+                    long wanted = baseNanos + timeoutNanos / DELAYS_PER_TIMEOUT;
+                    limit = (long) (sampleSize * Math.min(GROWTH_MAX, (double) wanted / latency));
+                }
             }
-        }
+        });
     }
 }

@@ -8,6 +8,7 @@ import io.zab.OverloadedException;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.Zxid;
+import io.zab.concurrent.Pinned;
 import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.PeerStatus;
@@ -309,23 +310,25 @@ public final class CheckRequests {
     }
 
     /** Returns why the task has not started, or null. */
-    private synchronized @Nullable String tryStart(Runnable task) {
-        threads.removeIf(thread -> !thread.isAlive());
-        if (threads.size() >= RUNNING_MAX) {
-            return RUNNING_MAX + " requests are running";
-        }
-        try {
-            Thread thread = Threads.daemon(scope.log().threadName("compare"), task);
-            thread.start();
-            threads.add(thread);
-            return null;
-        } catch (OutOfMemoryError noThread) {
-            return ThreadLimit.REACHED;
-        }
+    private @Nullable String tryStart(Runnable task) {
+        return Pinned.findLocked(this, () -> {
+            threads.removeIf(thread -> !thread.isAlive());
+            if (threads.size() >= RUNNING_MAX) {
+                return RUNNING_MAX + " requests are running";
+            }
+            try {
+                Thread thread = Threads.daemon(scope.log().threadName("compare"), task);
+                thread.start();
+                threads.add(thread);
+                return null;
+            } catch (OutOfMemoryError noThread) {
+                return ThreadLimit.REACHED;
+            }
+        });
     }
 
     /** Returns the threads that may still be running. They end when the node stops. */
-    public synchronized List<Thread> threads() {
-        return List.copyOf(threads);
+    public List<Thread> threads() {
+        return Pinned.callLocked(this, () -> List.copyOf(threads));
     }
 }

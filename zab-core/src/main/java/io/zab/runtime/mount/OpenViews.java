@@ -1,6 +1,7 @@
 package io.zab.runtime.mount;
 
 import io.zab.Snapshot;
+import io.zab.concurrent.Pinned;
 import io.zab.concurrent.Waiting;
 import io.zab.runtime.support.Threads;
 import java.io.DataOutputStream;
@@ -181,7 +182,7 @@ public final class OpenViews {
             } finally {
                 stream = null;
                 state = null;
-                open.remove(this);
+                Pinned.run(() -> open.remove(this)); // A query's executor may have virtual threads.
                 ended.countDown();
                 runIfLast();
             }

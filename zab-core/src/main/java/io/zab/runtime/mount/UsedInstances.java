@@ -5,6 +5,7 @@ import io.zab.Snapshot;
 import io.zab.StartException;
 import io.zab.StateMachine;
 import io.zab.TypedStateMachine;
+import io.zab.concurrent.Pinned;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,25 +43,28 @@ public final class UsedInstances {
      * @param restores whether the node begins with a snapshot, which replaces their state
      * @throws StartException if one that has state is reserved already, or has the state of an earlier start
      */
-    public static synchronized Runnable claim(
+    public static Runnable claim(
             @Nullable StateMachine untyped, List<MountSpec> mounts, boolean restores, String prefix) {
-        Object claim = new Object();
-        try {
-            if (untyped != null) {
-                claim(untyped, claim, restores, prefix + "its state machine");
+        return Pinned.callLocked(UsedInstances.class, () -> {
+            Object claim = new Object();
+            try {
+                if (untyped != null) {
+                    claim(untyped, claim, restores, prefix + "its state machine");
+                }
+                for (MountSpec mount : mounts) {
+                    claim(
+                            mount.machine(),
+                            claim,
+                            restores,
+                            prefix + "the state machine of "
+                                    + mount.descriptor().label());
+                }
+            } catch (StartException e) {
+                release(claim);
+                throw e;
             }
-            for (MountSpec mount : mounts) {
-                claim(
-                        mount.machine(),
-                        claim,
-                        restores,
-                        prefix + "the state machine of " + mount.descriptor().label());
-            }
-        } catch (StartException e) {
-            release(claim);
-            throw e;
-        }
-        return () -> release(claim);
+            return () -> release(claim);
+        });
     }
 
     private static void claim(Object instance, Object claim, boolean restores, String subject) {
@@ -111,8 +115,10 @@ public final class UsedInstances {
         }
     }
 
-    private static synchronized void release(Object claim) {
-        USES.stream().filter(use -> claim.equals(use.claim)).forEach(use -> use.claim = null);
+    private static void release(Object claim) {
+        Pinned.runLocked(
+                UsedInstances.class,
+                () -> USES.stream().filter(use -> claim.equals(use.claim)).forEach(use -> use.claim = null));
     }
 
     static synchronized void markApplied(Object instance) {

@@ -7,6 +7,7 @@ import io.zab.OverloadedException;
 import io.zab.QueryView;
 import io.zab.Zxid;
 import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.Pinned;
 import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.ZabFuture;
 import io.zab.runtime.admission.RequestAdmission;
@@ -73,7 +74,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
         });
         var unused = read(null, () -> {}).whenComplete((point, failure) -> {
             if (failure == null) {
-                enqueue();
+                Pinned.run(this::enqueue);
             } else {
                 fail(failure);
             }
@@ -104,7 +105,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
             }
             decided.onCompletion(() -> {
                 if (!hasWorker) {
-                    queries.workers.remove(this);
+                    Pinned.run(() -> queries.workers.remove(this));
                 }
             });
         } catch (Throwable t) {
@@ -115,7 +116,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
     private void schedule(Runnable task, long nanos, ZabFuture<?> unless) {
         queries.timer.prestartCoreThread(); // Otherwise a failed start would leave the task queued.
         Future<?> scheduled = queries.timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
-        unless.onCompletion(() -> scheduled.cancel(false));
+        unless.onCompletion(() -> Pinned.run(() -> scheduled.cancel(false)));
     }
 
     /** Occupies a worker until the view is released. */
@@ -242,7 +243,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
 
     private void watchRelease() {
         if (hasWorker) {
-            schedule(this::reportStuck, TimeUnit.SECONDS.toNanos(STUCK_SECONDS), released);
+            Pinned.run(() -> schedule(this::reportStuck, TimeUnit.SECONDS.toNanos(STUCK_SECONDS), released));
         }
     }
 

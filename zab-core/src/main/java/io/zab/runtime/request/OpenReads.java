@@ -1,5 +1,6 @@
 package io.zab.runtime.request;
 
+import io.zab.concurrent.Pinned;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +16,7 @@ public final class OpenReads {
 
     /** Removes a read whose outcome is decided. Any thread. */
     public void remove(PendingRead<?> read) {
-        open.remove(read);
+        Pinned.run(() -> open.remove(read));
     }
 
     /** Returns the remaining reads at shutdown. Protocol thread. */

@@ -2,6 +2,7 @@ package io.zab.runtime.status;
 
 import io.zab.PeerId;
 import io.zab.Role;
+import io.zab.concurrent.Pinned;
 import io.zab.message.Message;
 import io.zab.protocol.PeerStatus;
 import java.util.LinkedHashMap;
@@ -62,15 +63,19 @@ public final class PeerErrors {
     }
 
     /** Returns why the transport has just refused a process with this id, or null. */
-    public synchronized @Nullable String recentRefusal(PeerId peer) {
-        Refusal refusal = refusals.get(peer);
-        return refusal == null || System.nanoTime() - refusal.atNanos() > REFUSAL_NANOS ? null : refusal.reason();
+    public @Nullable String recentRefusal(PeerId peer) {
+        return Pinned.findLocked(this, () -> {
+            Refusal refusal = refusals.get(peer);
+            return refusal == null || System.nanoTime() - refusal.atNanos() > REFUSAL_NANOS ? null : refusal.reason();
+        });
     }
 
     /** Returns the peer's own error. If it has no link, a failed handshake without an id may be its too. */
-    public synchronized @Nullable String likelyCause(PeerId peer) {
-        String own = of(peer);
-        return own != null || linked.contains(peer) ? own : unidentifiedError;
+    public @Nullable String likelyCause(PeerId peer) {
+        return Pinned.findLocked(this, () -> {
+            String own = of(peer);
+            return own != null || linked.contains(peer) ? own : unidentifiedError;
+        });
     }
 
     public synchronized void recordLinkDown(PeerId peer, String reason) {
@@ -121,33 +126,40 @@ public final class PeerErrors {
     }
 
     /** Returns the peer's rejection and connection error, or null. Both apply if a rejected peer then stops. */
-    synchronized @Nullable String of(PeerId peer) {
-        Rejected rejection = rejections.get(peer);
-        String link = links.get(peer);
-        if (rejection == null) {
-            return link;
-        }
-        return "rejected: " + rejection.why() + (link == null ? "" : "; " + link);
+    @Nullable
+    String of(PeerId peer) {
+        return Pinned.findLocked(this, () -> {
+            Rejected rejection = rejections.get(peer);
+            String link = links.get(peer);
+            if (rejection == null) {
+                return link;
+            }
+            return "rejected: " + rejection.why() + (link == null ? "" : "; " + link);
+        });
     }
 
-    synchronized boolean wasRolledBack(PeerId peer) {
-        Rejected rejection = rejections.get(peer);
-        return rejection != null && rejection.reason() == Message.Rejection.ROLLED_BACK;
+    boolean wasRolledBack(PeerId peer) {
+        return Pinned.callLocked(this, () -> {
+            Rejected rejection = rejections.get(peer);
+            return rejection != null && rejection.reason() == Message.Rejection.ROLLED_BACK;
+        });
     }
 
     /** Returns all errors, each preceded by a semicolon for appending to a message; empty if there are none. */
-    synchronized String describeAll() {
-        StringBuilder text = new StringBuilder();
-        Set<PeerId> peersWithErrors = new TreeSet<>(links.keySet());
-        peersWithErrors.addAll(rejections.keySet());
-        for (PeerId id : peersWithErrors) {
-            String reason = String.valueOf(of(id));
-            text.append(reason.startsWith("peer ") ? "; " : "; peer " + id + ": ")
-                    .append(reason);
-        }
-        if (unidentifiedError != null) {
-            text.append("; ").append(unidentifiedError);
-        }
-        return text.toString();
+    String describeAll() {
+        return Pinned.callLocked(this, () -> {
+            StringBuilder text = new StringBuilder();
+            Set<PeerId> peersWithErrors = new TreeSet<>(links.keySet());
+            peersWithErrors.addAll(rejections.keySet());
+            for (PeerId id : peersWithErrors) {
+                String reason = String.valueOf(of(id));
+                text.append(reason.startsWith("peer ") ? "; " : "; peer " + id + ": ")
+                        .append(reason);
+            }
+            if (unidentifiedError != null) {
+                text.append("; ").append(unidentifiedError);
+            }
+            return text.toString();
+        });
     }
 }

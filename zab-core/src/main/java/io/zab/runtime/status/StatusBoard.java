@@ -8,23 +8,19 @@ import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.ZabException;
 import io.zab.Zxid;
-import io.zab.concurrent.Blocking;
+import io.zab.concurrent.Signal;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Standing;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.OutstandingRequests;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,12 +60,9 @@ public final class StatusBoard {
     private volatile @Nullable Long firstReadyNanos;
     private volatile boolean caughtUp;
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-
-    // Guarded by the lock.
-    private final Deque<RoleChange> roleChanges = new ArrayDeque<>();
-    private final Deque<FailoverStep> steps = new ArrayDeque<>();
+    private volatile List<RoleChange> roleChanges = List.of();
+    private volatile List<FailoverStep> steps = List.of();
+    private final Signal changed = new Signal();
 
     /**
      * Creates a board.
@@ -109,7 +102,7 @@ public final class StatusBoard {
         published = new Published(peer, nowNanos);
         peerErrors.dropStale(peer);
         if (before.ready() != peer.ready() || before.role() != peer.role()) {
-            signal();
+            changed.wakeAll();
         }
     }
 
@@ -165,7 +158,7 @@ public final class StatusBoard {
     public void publishStanding(Standing next, @Nullable String suspendedReason) {
         suspended = suspendedReason;
         standing = next;
-        signal();
+        changed.wakeAll();
     }
 
     public Standing standing() {
@@ -177,59 +170,39 @@ public final class StatusBoard {
         return suspended;
     }
 
+    /** Protocol thread. */
     public void add(RoleChange change) {
-        lock.lock();
-        try {
-            keep(roleChanges, change, ROLE_CHANGES_MAX);
-        } finally {
-            lock.unlock();
-        }
+        roleChanges = append(roleChanges, change, ROLE_CHANGES_MAX);
     }
 
+    /** Protocol thread. */
     public void add(FailoverStep step) {
-        lock.lock();
-        try {
-            if (steps.size() == STEPS_MAX) {
-                evictObserverStep();
-            }
-            keep(steps, step, STEPS_MAX);
-        } finally {
-            lock.unlock();
-        }
+        steps = append(steps.size() == STEPS_MAX ? withoutObserverStep() : steps, step, STEPS_MAX);
     }
 
     /** Drops the oldest step of a joining observer if such steps fill half the list, to keep those of elections. */
-    private void evictObserverStep() {
+    private List<FailoverStep> withoutObserverStep() {
         List<FailoverStep> synchronising = steps.stream()
                 .filter(step -> step.kind() == FailoverStep.Kind.SYNCHRONISING)
                 .filter(step ->
                         peer().peers().stream().noneMatch(voter -> voter.peer().equals(step.peer())))
                 .toList();
+        List<FailoverStep> kept = new ArrayList<>(steps);
         if (synchronising.size() > STEPS_MAX / 2) {
-            steps.remove(synchronising.get(0));
+            kept.remove(synchronising.getFirst());
         }
+        return kept;
     }
 
-    private static <T> void keep(Deque<T> last, T next, int max) {
-        if (last.size() == max) {
-            last.removeFirst();
-        }
-        last.addLast(next);
+    private static <T> List<T> append(List<T> last, T next, int max) {
+        return Stream.concat(last.stream().skip(last.size() == max ? 1 : 0), Stream.of(next))
+                .toList();
     }
 
     /** Publishes the failure that stopped the node. */
     public void publishFailure(Throwable cause) {
         failure = cause;
-        signal();
-    }
-
-    private void signal() {
-        lock.lock();
-        try {
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        changed.wakeAll();
     }
 
     // ---- Read by any thread
@@ -355,31 +328,28 @@ public final class StatusBoard {
     }
 
     private boolean await(Duration timeout, boolean untilSuspended) throws TimeoutException, InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long until = System.nanoTime() + Nanos.of(timeout);
-            while (true) {
-                long left = until - System.nanoTime();
-                Throwable cause = failure;
-                PeerStatus peer = published.peer;
-                if (cause != null) {
-                    throw new ZabException("Will not become ready: " + cause.getMessage(), cause);
-                }
-                if (peer.role() == Role.STOPPED) {
-                    throw new ZabException(nodeLabel() + " is closed and will not become ready. Build a new one");
-                }
-                if (peer.ready() || (untilSuspended && suspended != null)) {
-                    return peer.ready();
-                }
-                if (left <= 0) {
-                    throw new TimeoutException(
-                            nodeLabel() + " is not ready after " + Nanos.millis(timeout) + " ms: " + missing(peer));
-                }
-                Blocking.await(() -> changed.await(left, TimeUnit.NANOSECONDS));
-            }
-        } finally {
-            lock.unlock();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
+        if (!changed.await(
+                System.nanoTime() + Nanos.of(timeout), () -> isReady() || (untilSuspended && suspended != null))) {
+            throw new TimeoutException(
+                    nodeLabel() + " is not ready after " + Nanos.millis(timeout) + " ms: " + missing(published.peer));
+        }
+        return !untilSuspended || published.peer.ready() || suspended == null;
+    }
+
+    /** @throws ZabException if the node will never be ready */
+    private boolean isReady() {
+        Throwable cause = failure;
+        PeerStatus peer = published.peer;
+        if (cause != null) {
+            throw new ZabException("Will not become ready: " + cause.getMessage(), cause);
+        }
+        if (peer.role() == Role.STOPPED) {
+            throw new ZabException(nodeLabel() + " is closed and will not become ready. Build a new one");
+        }
+        return peer.ready();
     }
 
     /** {@code cluster "orders"}. */
@@ -399,35 +369,30 @@ public final class StatusBoard {
         Zxid isApplied = Zxid.max(applied, peer.applied());
         Zxid committed = Zxid.max(peer.committed(), isApplied);
         String missing = missing(peer);
-        lock.lock();
-        try {
-            return new NodeStatus(
-                    cluster,
-                    self,
-                    peer.role(),
-                    peer.leader(),
-                    peer.epoch(),
-                    Zxid.max(peer.last(), committed),
-                    peer.durable(),
-                    committed,
-                    isApplied,
-                    peer.ready(),
-                    peer.voter(),
-                    quarantine,
-                    peer.bootstrapped(),
-                    missing,
-                    permits.requests() + permits.localReads(),
-                    permits.bytes(),
-                    syncs,
-                    measurement.usableBytes(),
-                    measurement.low() || measurement.loss() != null,
-                    others(peer.peers(), peer.role(), System.nanoTime() - now.atNanos),
-                    List.copyOf(roleChanges),
-                    List.copyOf(steps),
-                    failure);
-        } finally {
-            lock.unlock();
-        }
+        return new NodeStatus(
+                cluster,
+                self,
+                peer.role(),
+                peer.leader(),
+                peer.epoch(),
+                Zxid.max(peer.last(), committed),
+                peer.durable(),
+                committed,
+                isApplied,
+                peer.ready(),
+                peer.voter(),
+                quarantine,
+                peer.bootstrapped(),
+                missing,
+                permits.requests() + permits.localReads(),
+                permits.bytes(),
+                syncs,
+                measurement.usableBytes(),
+                measurement.low() || measurement.loss() != null,
+                others(peer.peers(), peer.role(), System.nanoTime() - now.atNanos),
+                roleChanges,
+                steps,
+                failure);
     }
 
     private List<NodeStatus.Peer> others(List<PeerStatus.Other> peers, Role role, long ageNanos) {

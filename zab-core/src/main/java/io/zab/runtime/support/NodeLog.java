@@ -5,6 +5,8 @@ import io.zab.PeerId;
 import io.zab.RoleChange;
 import io.zab.Zxid;
 import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.Pinned;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.protocol.PeerStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -20,7 +21,7 @@ import org.slf4j.event.Level;
  * warnings, and logs individual messages only at DEBUG. Thread-safe.
  */
 public final class NodeLog {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.ZabNode");
+    private static final Logger LOG = RelayedLogger.of("io.zab.ZabNode");
 
     /** The minimum interval between warnings of the same kind. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -157,22 +158,26 @@ public final class NodeLog {
 
     /** Logs a warning at most every 10 s per kind, with the number of suppressed repeats. */
     public void warnRateLimited(String kind, String text) {
-        int suppressed;
-        synchronized (lastWarnings) {
-            long now = System.nanoTime();
-            if (lastWarnings.size() >= KINDS_MAX && !lastWarnings.containsKey(kind)) {
-                // Kinds name peers, and observers come and go.
-                lastWarnings.values().removeIf(last -> now - last.atNanos >= REPEAT_NANOS);
-            }
-            String key = lastWarnings.size() < KINDS_MAX || lastWarnings.containsKey(kind) ? kind : "";
-            LastWarning before = lastWarnings.get(key);
-            if (before != null && now - before.atNanos < REPEAT_NANOS) {
-                lastWarnings.put(key, new LastWarning(before.atNanos, before.suppressed + 1));
-                return;
-            }
-            suppressed = before == null ? 0 : before.suppressed;
-            lastWarnings.put(key, new LastWarning(now, 0));
+        int suppressed = Pinned.callLocked(lastWarnings, () -> countWarning(kind));
+        if (suppressed >= 0) {
+            write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
         }
-        write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
+    }
+
+    /** Returns how many warnings were suppressed before this one, or -1 if it is suppressed too. */
+    private int countWarning(String kind) {
+        long now = System.nanoTime();
+        if (lastWarnings.size() >= KINDS_MAX && !lastWarnings.containsKey(kind)) {
+            // Kinds name peers, and observers come and go.
+            lastWarnings.values().removeIf(last -> now - last.atNanos >= REPEAT_NANOS);
+        }
+        String key = lastWarnings.size() < KINDS_MAX || lastWarnings.containsKey(kind) ? kind : "";
+        LastWarning before = lastWarnings.get(key);
+        if (before != null && now - before.atNanos < REPEAT_NANOS) {
+            lastWarnings.put(key, new LastWarning(before.atNanos, before.suppressed + 1));
+            return -1;
+        }
+        lastWarnings.put(key, new LastWarning(now, 0));
+        return before == null ? 0 : before.suppressed;
     }
 }

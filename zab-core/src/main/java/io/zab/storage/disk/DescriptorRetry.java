@@ -1,5 +1,6 @@
 package io.zab.storage.disk;
 
+import io.zab.concurrent.RelayedLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -9,11 +10,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Retries opening a file or folder while the process is out of file descriptors, for about 30 seconds. */
 final class DescriptorRetry {
-    private static final Logger LOG = LoggerFactory.getLogger(DescriptorRetry.class);
+    private static final Logger LOG = RelayedLogger.of(DescriptorRetry.class);
     private static final int WAIT_SECONDS = 30;
     private static final int RETRIES_PER_SECOND = 50;
 

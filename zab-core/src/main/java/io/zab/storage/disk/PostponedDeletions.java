@@ -1,16 +1,16 @@
 package io.zab.storage.disk;
 
+import io.zab.concurrent.RelayedLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The obsolete files that wait until another program closes them. The next start finds those that are left. Thread-safe. */
 final class PostponedDeletions {
-    private static final Logger LOG = LoggerFactory.getLogger(PostponedDeletions.class);
+    private static final Logger LOG = RelayedLogger.of(PostponedDeletions.class);
 
     interface Deleter {
         /** Returns false if the file is in use. */

@@ -1,5 +1,6 @@
 package io.zab.storage.disk;
 
+import io.zab.concurrent.RelayedLogger;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -7,11 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Retries a rename or deletion that Windows refuses while another program, such as a backup, has the file open. */
 final class SharingRetry {
-    private static final Logger LOG = LoggerFactory.getLogger(SharingRetry.class);
+    private static final Logger LOG = RelayedLogger.of(SharingRetry.class);
     private static final int WAIT_SECONDS = 30;
     private static final int RETRIES_PER_SECOND = 50;
 

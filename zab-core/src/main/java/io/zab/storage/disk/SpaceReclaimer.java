@@ -1,5 +1,6 @@
 package io.zab.storage.disk;
 
+import io.zab.concurrent.RelayedLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
@@ -7,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Frees the space of deleted files on a background thread, which runs only while there is work.
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * while it is open and passes the descriptor here. Thread-safe.
  */
 final class SpaceReclaimer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+    private static final Logger LOG = RelayedLogger.of(SpaceReclaimer.class);
 
     /** The most space that is freed at once. Smaller files are not worth the background thread. */
     static final long STEP_BYTES = 2 << 20;

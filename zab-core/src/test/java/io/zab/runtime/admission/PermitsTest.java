@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.runtime.request.PermitKind;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -21,20 +22,6 @@ class PermitsTest {
         assertThat(permits.take(PermitKind.THROTTLED, 0)).as("count").isFalse();
         assertThat(permits.requests()).isEqualTo(2);
         assertThat(permits.bytes()).isEqualTo(100);
-    }
-
-    @Test
-    void isHalfFullByCountOrBytesButNotWithOneLargeRequest() {
-        Permits four = new Permits(4, 100);
-        four.take(PermitKind.WRITE, 60);
-        assertThat(four.isHalfFull()).as("one request").isFalse();
-        four.take(PermitKind.WRITE, 0);
-        assertThat(four.isHalfFull()).as("bytes").isTrue();
-        four.release(1, 60, 0);
-        four.take(PermitKind.WRITE, 50);
-        assertThat(four.isHalfFull()).as("exactly half").isFalse();
-        four.take(PermitKind.WRITE, 0);
-        assertThat(four.isHalfFull()).as("count").isTrue();
     }
 
     @Test
@@ -113,6 +100,30 @@ class PermitsTest {
 
         assertThat(permits.await(1, false, System.nanoTime() + 1_000_000)).isFalse();
         assertThat(permits.requests()).isEqualTo(1);
+    }
+
+    @Test
+    void largeRequestThatWaitsHoldsUpNoSmallOne() throws Exception {
+        Permits many = new Permits(2, 1_000);
+        many.take(PermitKind.THROTTLED, 500);
+        many.take(PermitKind.THROTTLED, 0);
+        FutureTask<Boolean> large = startWaiting(many, 600);
+        FutureTask<Boolean> small = startWaiting(many, 1);
+
+        many.release(1, 0, 0);
+
+        assertThat(small.get(20, TimeUnit.SECONDS)).isTrue();
+        many.close();
+        assertThat(large.get(20, TimeUnit.SECONDS)).isFalse();
+    }
+
+    private static FutureTask<Boolean> startWaiting(Permits from, int size) {
+        var result = new FutureTask<>(() -> from.await(size, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(60)));
+        Thread thread = Thread.ofPlatform().start(result);
+        while (thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+        }
+        return result;
     }
 
     @Test

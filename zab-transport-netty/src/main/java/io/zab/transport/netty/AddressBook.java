@@ -3,6 +3,7 @@ package io.zab.transport.netty;
 import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
@@ -17,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges the addresses of listening peers over level 2 links. Confined to the event loop.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * a linked peer without a usable address of its own, such as 0.0.0.0, it announces the address that it knows.
  */
 final class AddressBook {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
 
     /** The most learned addresses. */
     static final int LEARNED_MAX = 64;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.transport.netty.codec.FrameReader;
 import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
@@ -14,11 +15,10 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One socket and its framing. The current {@link Phase} interprets the frames. Confined to the event loop. */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final Logger LOG = RelayedLogger.of(Connection.class);
 
     /** The frame limit before the handshake has identified the peer. A hello is a few hundred bytes. */
     private static final int HANDSHAKE_FRAME_BYTES_MAX = 64 << 10;

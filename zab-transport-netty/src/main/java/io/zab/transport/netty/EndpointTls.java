@@ -1,6 +1,7 @@
 package io.zab.transport.netty;
 
 import io.zab.PeerId;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.netty.keys.Certificates;
@@ -15,14 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The TLS side of one endpoint: its keys, its two threads and its encrypted connections. Methods that take a connection
  * run on the event loop.
  */
 final class EndpointTls {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
 
     /** The minimum timeout for a handshake that includes TLS. */
     static final long HANDSHAKE_MILLIS_MIN = 3_000;

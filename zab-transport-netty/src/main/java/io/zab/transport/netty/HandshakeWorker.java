@@ -1,14 +1,14 @@
 package io.zab.transport.netty;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The thread that computes one endpoint's TLS handshakes, so that they never delay heartbeats. Thread-safe. */
 final class HandshakeWorker {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
 
     /** A connection queues one task at a time, so this covers all pending inbound and outbound handshakes. */
     private static final int TASKS_MAX = 2 * (PendingHandshakes.TOTAL_MAX + PeerConnectors.DIAL_ONLY_MAX);

@@ -1,6 +1,7 @@
 package io.zab.transport.netty;
 
 import io.zab.StartException;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.keys.Certificates;
@@ -19,14 +20,13 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds one endpoint's current keys, and replaces them when their source changes. It polls on its own thread, so a slow
  * file system or supplier delays no handshake. Any thread may call the accessors.
  */
 final class KeyReloader {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
     private static final long LOG_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     record Loaded(Object version, TlsKeys keys, X509Certificate firstToExpire, long atNanos) {}

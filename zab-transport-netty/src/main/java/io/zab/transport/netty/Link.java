@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.zab.PeerAddress;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.message.Message;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An established link. Any thread may call {@link #send}, which queues the message; everything else runs on the event
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Link implements Phase {
     private static final int NOTES_MAX = 64;
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
 
     /** The minimum idle timeout, so that a process pause does not break links when the follower timeout is short. */
     private static final long SILENCE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);

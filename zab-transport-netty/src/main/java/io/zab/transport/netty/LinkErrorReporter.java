@@ -1,6 +1,7 @@
 package io.zab.transport.netty;
 
 import io.zab.PeerId;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.transport.LinkListener;
 import io.zab.transport.netty.loop.LogRate;
 import java.time.Duration;
@@ -8,14 +9,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports failures to establish a link to the log and the listener. Reports are rate-limited, so that a client that
  * connects repeatedly cannot flood the log or the protocol's mailbox. Confined to the event loop.
  */
 final class LinkErrorReporter {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
     private static final long NOTIFY_AGAIN_NANOS = Duration.ofMillis(20).toNanos();
 
     enum Kind {

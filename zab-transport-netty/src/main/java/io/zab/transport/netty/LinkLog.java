@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
@@ -8,14 +9,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs links as they come up and go down. Dial-only peers come and go in any number, so each kind of line about them
  * has one rate limit for all, and the suppressed lines are logged at DEBUG. Confined to the event loop.
  */
 final class LinkLog {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
 
     private final String label;
     private final LinkListener listener;

@@ -3,6 +3,7 @@ package io.zab.transport.netty;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.message.ClusterClaim;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.codec.AddressCodec;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello,
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * {@link PeerConnector}. Confined to the event loop.
  */
 final class OutboundHandshake implements Phase {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
 
     /** The time to connect while another address waits for its turn. A stale address often answers nothing at all. */
     private static final long HURRIED_MILLIS = 500;

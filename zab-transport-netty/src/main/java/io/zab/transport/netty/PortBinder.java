@@ -9,6 +9,7 @@ import io.netty.util.concurrent.Promise;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.StartException;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.loop.Libraries;
@@ -26,14 +27,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Binds an endpoint's port while its node starts. It waits for what often comes late: the DNS record of a new host, and
  * the port of a process that is still stopping. A failure of the network has an {@link IOException} as its cause.
  */
 final class PortBinder {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = RelayedLogger.of(NettyTransport.class);
     private static final long RETRY_MILLIS = 100;
     private static final String BIND_HOST =
             "set the listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")";

@@ -1,6 +1,7 @@
 package io.zab.embedded.internal.client;
 
 import io.zab.ZabNode;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.node.RecipeNode;
@@ -15,11 +16,10 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves a node's recipes to clients. Its limits follow the heap. Thread-safe. */
 public final class ClientPort implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
+    private static final Logger LOG = RelayedLogger.of(ClientPort.class);
     private static final long HEAP = Runtime.getRuntime().maxMemory();
     private static final int CONNECTIONS_MAX = (int) Math.min(20_000, HEAP / (128 << 10));
     private static final int PENDING_MAX = Math.min(4_096, CONNECTIONS_MAX / 2);

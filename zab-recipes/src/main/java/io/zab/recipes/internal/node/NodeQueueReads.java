@@ -42,8 +42,8 @@ record NodeQueueReads(RecipeParts parts, NodeViews views) implements QueueReads 
 
     @Override
     public @Nullable Refusal checkMemory(String queue, long bytes, Growth ahead, View.QueueLoad load) {
-        synchronized (views.node.process()) {
-            return parts.state().budget().check(Namespace.nameIn(queue), bytes, bytes, ahead);
-        }
+        return views.node
+                .process()
+                .callLocked(() -> parts.state().budget().check(Namespace.nameIn(queue), bytes, bytes, ahead));
     }
 }

@@ -53,25 +53,25 @@ final class OverviewReader {
     /** @param listed selects the names to list; the totals include the others too */
     static Overview read(RecipeNode node, Namespace namespace, Predicate<String> listed) {
         OverviewReader reader = new OverviewReader(namespace, listed);
-        PersistentMap<ClaimId, LockState.Request> requests;
-        Overview.JobTotals jobTotals;
+        record Totals(PersistentMap<ClaimId, LockState.Request> requests, Overview.JobTotals jobs) {}
+
         Map<Long, PeerId> peers = new HashMap<>();
-        synchronized (node.process()) {
-            requests = node.parts().locks().requests();
+        Totals totals = node.process().callLocked(() -> {
             Sessions sessions = node.state().sessions();
             sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Peers.label(session.peer())));
             QueueState queues = node.parts().queues();
             queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
-            jobTotals = reader.addJobs(node.parts().jobs());
+            Overview.JobTotals jobs = reader.addJobs(node.parts().jobs());
             WorkState work = node.parts().work();
             work.indexes()
                     .forEach((name, index) ->
                             reader.addGroup(name, index.ownedByPeer(sessions), index.itemCount(), work));
-        }
-        for (PersistentMap.Node<ClaimId, LockState.Request> row : requests) {
+            return new Totals(node.parts().locks().requests(), jobs);
+        });
+        for (PersistentMap.Node<ClaimId, LockState.Request> row : totals.requests()) {
             reader.addRequest(Objects.requireNonNull(peers.get(row.key().session())), row.value());
         }
-        return reader.build(jobTotals);
+        return reader.build(totals.jobs());
     }
 
     private void addRequest(PeerId peer, LockState.Request request) {

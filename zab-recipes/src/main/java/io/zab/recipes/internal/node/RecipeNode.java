@@ -2,6 +2,7 @@ package io.zab.recipes.internal.node;
 
 import io.zab.Snapshot;
 import io.zab.Transaction;
+import io.zab.concurrent.Pinned;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Query;
@@ -124,19 +125,19 @@ public final class RecipeNode {
 
     /** If the heap is too small for both states, it drops the old one first, and all callers wait for the new one. */
     public void restore(DataInput in) throws IOException {
-        synchronized (process) {
-            if (!heap.holdsTwoStates()) {
-                state.discard();
-                try {
-                    readAndInstall(in);
-                } catch (IOException | RuntimeException | Error e) {
-                    process.close("the node could not restore a snapshot (" + e + ")");
-                    throw e;
-                }
-                return;
-            }
+        if (Pinned.callLocked(process, heap::holdsTwoStates)) {
+            readAndInstall(in);
+            return;
         }
-        readAndInstall(in);
+        process.runLockedForLong(() -> {
+            state.discard();
+            try {
+                readAndInstall(in);
+            } catch (IOException | RuntimeException | Error e) {
+                process.close("the node could not restore a snapshot (" + e + ")");
+                throw e;
+            }
+        });
     }
 
     private void readAndInstall(DataInput in) throws IOException {

@@ -38,8 +38,11 @@ final class ShadowedNames implements StateListener {
                 && namespace.name().equals(process.application().namespace())
                 && reported.size() < NAMES_MAX
                 && Checks.name("name", local) == null
-                && reported.putIfAbsent(local, false) == null) {
-            process.runLocked(this::afterRecord);
+                && !reported.containsKey(local)) {
+            process.runLocked(() -> {
+                reported.putIfAbsent(local, false);
+                afterRecord();
+            });
         }
     }
 

@@ -3,18 +3,23 @@ package io.zab.recipes.internal.process;
 import static io.zab.recipes.internal.process.RecipeLog.LOG;
 
 import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.Pinned;
 import io.zab.concurrent.StageExecutor;
 import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +58,12 @@ final class CallbackPool {
 
     private final AtomicReference<Watch> watch = new AtomicReference<>(Watch.OFF);
     private final Runnable wakeTimer;
+    private final BooleanSupplier holdsMonitor;
+    /** The submissions that found a pool without a thread under the monitor. The timer thread repeats them. */
+    private final Queue<Runnable> awaitingThread = new ConcurrentLinkedQueue<>();
+    /** The pools that have a thread. Each keeps one until the close. */
+    private final Set<ThreadPoolExecutor> started = new CopyOnWriteArraySet<>();
+
     private final @Nullable Executor executor;
     private final Consumer<Throwable> onFailure;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -69,6 +80,7 @@ final class CallbackPool {
     private volatile String name = "zab-recipes-callback";
     private volatile boolean saturated;
     private volatile boolean closed;
+    private volatile boolean timerEnded;
 
     // Confined to the timer thread.
     private long blockedCheckedAt = System.nanoTime();
@@ -153,7 +165,13 @@ final class CallbackPool {
         }
     }
 
-    CallbackPool(@Nullable Executor executor, Consumer<Throwable> onFailure, Runnable wakeTimer) {
+    /** @param holdsMonitor whether the calling thread holds the recipes' monitor, and so must not start a thread */
+    CallbackPool(
+            @Nullable Executor executor,
+            Consumer<Throwable> onFailure,
+            Runnable wakeTimer,
+            BooleanSupplier holdsMonitor) {
+        this.holdsMonitor = holdsMonitor;
         this.wakeTimer = wakeTimer;
         this.onFailure = onFailure;
         this.executor = executor;
@@ -194,22 +212,58 @@ final class CallbackPool {
 
     /** Queues a task, even if the pool has no thread yet. */
     private void submit(ThreadPoolExecutor target, Runnable task) {
-        target.getQueue().add(task);
-        var unused = addThread(target);
+        Pinned.run(() -> {
+            target.getQueue().add(task);
+            if (!mustNotStartThread()) {
+                var _ = addThread(target);
+            } else if (!started.contains(target)) {
+                leaveToTimer(() -> addThread(target));
+            }
+        });
     }
 
-    /** Returns false, and drops the task, if the pool has no thread and can start none. */
+    /** Once the timer thread has ended, no lease depends on the monitor. */
+    private boolean mustNotStartThread() {
+        return !timerEnded && holdsMonitor.getAsBoolean();
+    }
+
+    private void leaveToTimer(Runnable submission) {
+        awaitingThread.add(submission);
+        wakeTimer.run();
+        if (timerEnded) {
+            startFirstThreads();
+        }
+    }
+
+    /** Starts the threads that callers under the monitor have asked for. The timer thread calls this without the monitor. */
+    void startFirstThreads() {
+        for (Runnable next = awaitingThread.poll(); next != null; next = awaitingThread.poll()) {
+            next.run();
+        }
+    }
+
+    /** Returns false, and drops the task, if the pool has no thread and the caller can start none. */
     private boolean trySubmit(ThreadPoolExecutor target, Runnable task) {
-        target.getQueue().add(task);
-        return addThread(target) || target.getPoolSize() > 0 || !target.remove(task);
+        return Pinned.call(() -> {
+            if (mustNotStartThread()) {
+                return started.contains(target) && target.getQueue().add(task);
+            }
+
+            target.getQueue().add(task);
+            return addThread(target) || target.getPoolSize() > 0 || !target.remove(task);
+        });
     }
 
     /** Starts a thread if the pool is below its core size. Returns false at the thread limit. */
     private boolean addThread(ThreadPoolExecutor target) {
         // After close, no timer would repeat an attempt that was left out.
-        return closed
+        boolean hasThread = closed
                 ? ThreadLimit.tryStart(target::prestartCoreThread)
                 : threadLimit.attempt(target::prestartCoreThread);
+        if (hasThread && !started.contains(target)) {
+            started.add(target);
+        }
+        return hasThread;
     }
 
     /** Runs a listener. */
@@ -227,15 +281,28 @@ final class CallbackPool {
 
     /** Runs a short task of the recipes on a thread that callbacks cannot occupy. */
     void executeInternal(Runnable task) {
-        if (!tryExecuteInternal(task)) {
+        if (!trySubmit(internal, task)) {
             submit(internal, task);
             renewWatch();
         }
     }
 
-    /** Like {@link #executeInternal}, but returns false if the task would have to wait for the end of a thread shortage. */
+    /**
+     * Like {@link #executeInternal}, but returns false if the task would have to wait for the end of a thread shortage. A caller
+     * under the monitor cannot find that out, so the timer thread runs its task then.
+     */
     boolean tryExecuteInternal(Runnable task) {
-        return trySubmit(internal, task);
+        if (trySubmit(internal, task)) {
+            return true;
+        } else if (!mustNotStartThread()) {
+            return false;
+        }
+        leaveToTimer(() -> {
+            if (!trySubmit(internal, task)) {
+                task.run();
+            }
+        });
+        return true;
     }
 
     /** Returns the executor for the future of a request that the calling thread makes. */
@@ -312,13 +379,20 @@ final class CallbackPool {
     }
 
     private void submitPreferringReserve(@Nullable Stages stages, Runnable task) {
-        if (stages == null || !trySubmit(stages.reserve, task)) {
+        if (stages != null && trySubmit(stages.reserve, task)) {
+            return;
+        }
+        if (stages != null && mustNotStartThread()) {
+            leaveToTimer(() -> submitPreferringReserve(stages, task));
+        } else {
             submit(pool, task);
         }
     }
 
     /** Runs the tasks of the pools that have no thread and can start none. The timer thread calls this last. */
     void runStrandedTasks() {
+        timerEnded = true;
+        startFirstThreads();
         for (ThreadPoolExecutor each : pools()) {
             while (!each.getQueue().isEmpty()
                     && !ThreadLimit.tryStart(each::prestartCoreThread)
@@ -334,6 +408,17 @@ final class CallbackPool {
      * down next. Callbacks submitted after this call still run.
      */
     void close() {
+        timerEnded = true;
+        startFirstThreads();
+        Pinned.run(this::letThreadsEnd);
+        long until = System.nanoTime() + CLOSE_STEP_NANOS;
+        awaitThreads(until);
+        Waiting.uninterruptibly(until, this::awaitExecutor);
+        handedOver.forEach(task -> submitPreferringReserve(task.stages, task::callUnlessBegun));
+        awaitThreads(until + CLOSE_STEP_NANOS);
+    }
+
+    private void letThreadsEnd() {
         closed = true;
         for (ThreadPoolExecutor each : pools()) {
             // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
@@ -346,11 +431,6 @@ final class CallbackPool {
             each.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
             each.allowCoreThreadTimeOut(true);
         }
-        long until = System.nanoTime() + CLOSE_STEP_NANOS;
-        awaitThreads(until);
-        Waiting.uninterruptibly(until, this::awaitExecutor);
-        handedOver.forEach(task -> submitPreferringReserve(task.stages, task::callUnlessBegun));
-        awaitThreads(until + CLOSE_STEP_NANOS);
     }
 
     private void awaitThreads(long until) {

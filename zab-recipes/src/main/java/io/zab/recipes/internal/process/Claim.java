@@ -51,6 +51,11 @@ public abstract class Claim {
     /** The claim exists in the replicated state and may have changed. */
     protected abstract void refresh();
 
+    /** Returns whether a request waits for its first answer, or its caller has yet to receive the outcome. */
+    boolean isInFlight() {
+        return !applied;
+    }
+
     /** The command was applied and created no claim, because it asked not to wait. The claim has been removed. */
     protected void onUnavailable() {}
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.concurrent.Pinned;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -13,19 +14,23 @@ public final class Interrupts {
 
     private Interrupts() {}
 
-    public static synchronized void send(Thread thread) {
-        SENT.add(thread);
-        thread.interrupt();
+    public static void send(Thread thread) {
+        Pinned.runLocked(SENT, () -> {
+            SENT.add(thread);
+            thread.interrupt();
+        });
     }
 
     /** Returns whether zab has interrupted the task or handler on the calling thread. */
-    public static synchronized boolean wasSent() {
-        return SENT.contains(Thread.currentThread());
+    public static boolean wasSent() {
+        return Pinned.callLocked(SENT, () -> SENT.contains(Thread.currentThread()));
     }
 
     /** Makes the calling thread fit for other work. */
-    public static synchronized void clear() {
-        SENT.remove(Thread.currentThread());
-        Thread.interrupted();
+    public static void clear() {
+        Pinned.runLocked(SENT, () -> {
+            SENT.remove(Thread.currentThread());
+            Thread.interrupted();
+        });
     }
 }

@@ -1,16 +1,19 @@
 package io.zab.recipes.internal.process;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /** The local validity of one session, in {@link Scheduler#leaseTime}. Once it has run out it never returns. Any thread. */
 public final class Lease {
+    private static final long ENDED = Long.MIN_VALUE;
+
     private final long session;
     private final Scheduler clock;
-    private long validUntil;
-    private boolean ended;
+    private final AtomicLong validUntil;
 
     Lease(long session, Scheduler clock, long validUntil) {
         this.session = session;
         this.clock = clock;
-        this.validUntil = validUntil;
+        this.validUntil = new AtomicLong(validUntil);
     }
 
     public long session() {
@@ -22,24 +25,27 @@ public final class Lease {
     }
 
     /** Returns whether the lease is valid and the deadline has not been reached, with one reading of the clock. */
-    synchronized boolean isValidBefore(long deadline) {
+    boolean isValidBefore(long deadline) {
         long now = clock.leaseTime();
-        ended |= now >= validUntil;
-        return !ended && now < deadline;
+        long until = validUntil.get();
+        if (now >= until) {
+            // A caller that has seen the end must never see a renewal that was in flight.
+            until = validUntil.updateAndGet(latest -> now >= latest ? ENDED : latest);
+        }
+        return now < until && now < deadline;
     }
 
-    synchronized long remainingNanos() {
-        return validUntil - clock.leaseTime();
+    long remainingNanos() {
+        long until = validUntil.get();
+        return until == ENDED ? 0 : until - clock.leaseTime();
     }
 
     /** Has no effect if the lease has run out. */
-    synchronized void extendTo(long time) {
-        if (isValid()) {
-            validUntil = Math.max(validUntil, time);
-        }
+    void extendTo(long time) {
+        validUntil.updateAndGet(until -> clock.leaseTime() >= until ? ENDED : Math.max(until, time));
     }
 
-    synchronized void end() {
-        ended = true;
+    void end() {
+        validUntil.set(ENDED);
     }
 }

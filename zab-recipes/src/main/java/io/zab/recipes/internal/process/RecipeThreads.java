@@ -3,6 +3,8 @@ package io.zab.recipes.internal.process;
 import static io.zab.recipes.internal.process.RecipeLog.LOG;
 
 import io.zab.concurrent.LeaseClock;
+import io.zab.concurrent.LogRelay;
+import io.zab.concurrent.Pinned;
 import io.zab.concurrent.StageExecutor;
 import io.zab.concurrent.Waiting;
 import io.zab.recipes.CoordinationOptions;
@@ -37,13 +39,18 @@ public abstract class RecipeThreads implements Platform {
 
     protected RecipeThreads(CoordinationOptions options) {
         this.options = options;
-        this.callbacks = new CallbackPool(options.executor().orElse(null), this::fail, this::wakeUp);
+        this.callbacks =
+                new CallbackPool(options.executor().orElse(null), this::fail, this::wakeUp, this::holdsMonitor);
     }
 
     public abstract Engine engine();
 
     private RecipeProcess process() {
         return engine().process();
+    }
+
+    private boolean holdsMonitor() {
+        return Thread.holdsLock(process());
     }
 
     /** Gives the process the names of its application. */
@@ -123,7 +130,7 @@ public abstract class RecipeThreads implements Platform {
         inbox.add(event);
         if (!stopped) {
             wakeUp();
-        } else if (Thread.holdsLock(process())) {
+        } else if (holdsMonitor()) {
             dispatchInternal(this::drainInbox);
         } else if (!tryDispatchInternal(this::drainInbox)) {
             drainInbox();
@@ -143,9 +150,7 @@ public abstract class RecipeThreads implements Platform {
 
     protected void runLocked(Runnable action) {
         try {
-            synchronized (process()) {
-                action.run();
-            }
+            Pinned.runLocked(process(), action::run);
         } catch (Throwable e) {
             stopAfter(e);
         }
@@ -158,12 +163,21 @@ public abstract class RecipeThreads implements Platform {
     }
 
     private void runTimer() {
+        try {
+            runUntilStopped();
+        } finally {
+            LogRelay.release();
+        }
+    }
+
+    private void runUntilStopped() {
         while (!stopped) {
             runEvents(EVENTS_PER_POLL);
             woken = false;
             long wait = 0;
             try {
                 wait = process().poll();
+                callbacks.startFirstThreads();
                 wait = Math.min(wait, callbacks.growIfStalled(System.nanoTime()));
             } catch (Throwable e) {
                 stopAfter(e);
@@ -184,28 +198,25 @@ public abstract class RecipeThreads implements Platform {
         timer.setName(name);
         timer.setDaemon(true);
         timer.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
-        timer.start();
+        LogRelay.retain();
+        try {
+            timer.start();
+        } catch (OutOfMemoryError threadLimit) {
+            LogRelay.release();
+            throw threadLimit;
+        }
     }
 
     /** Ends the holds, and frees them in the cluster once their tasks have stopped. */
     protected void endSession(String because) {
         process().close(because);
-        boolean tasksStopped = Waiting.uninterruptibly(System.nanoTime() + TASKS_STOP_NANOS, this::awaitManagedTasks);
+        boolean tasksStopped =
+                Waiting.uninterruptibly(System.nanoTime() + TASKS_STOP_NANOS, process()::awaitManagedTasks);
         if (tasksStopped) {
             process().endSession();
         } else {
             LOG.warn(
                     "An election task, job or work item did not stop within a second of close(). The session is left to expire");
-        }
-    }
-
-    private boolean awaitManagedTasks(long nanos) throws InterruptedException {
-        long until = System.nanoTime() + nanos;
-        synchronized (process()) {
-            while (process().hasManagedTasks() && until - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(process(), until - System.nanoTime());
-            }
-            return !process().hasManagedTasks();
         }
     }
 

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CallbackPoolTest {
     private final AtomicInteger wakeUps = new AtomicInteger();
-    private final CallbackPool pool = new CallbackPool(null, failure -> {}, wakeUps::incrementAndGet);
+    private volatile boolean holdsMonitor;
+    private final CallbackPool pool =
+            new CallbackPool(null, failure -> {}, wakeUps::incrementAndGet, () -> holdsMonitor);
     private long ahead;
 
     @AfterEach
@@ -38,6 +40,26 @@ class CallbackPoolTest {
             assertThat(check()).isEqualTo(Long.MAX_VALUE);
             assertThat(wakeUps.getAndSet(0)).isOne();
         }
+    }
+
+    @Test
+    void callerUnderTheMonitorLeavesTheFirstThreadsToTheTimer() throws Exception {
+        var inherited = new InheritableThreadLocal<String>();
+        var listener = new CompletableFuture<String>();
+        var internal = new CompletableFuture<String>();
+        inherited.set("caller");
+        holdsMonitor = true;
+        pool.execute(() -> listener.complete(inherited.get()));
+        assertThat(pool.tryExecuteInternal(() -> internal.complete(inherited.get())))
+                .isTrue();
+        assertThat(wakeUps).hasPositiveValue();
+
+        inherited.set("timer");
+        holdsMonitor = false;
+        pool.startFirstThreads();
+
+        assertThat(listener.get()).isEqualTo("timer");
+        assertThat(internal.get()).isEqualTo("timer");
     }
 
     /** Since JDK 21, a pool starts its threads without calling {@code Thread.start()}. */

@@ -101,6 +101,15 @@ public final class Dialer implements AutoCloseable {
 
         void begin(long round) {
             var unusedRegistration = loop.register(channel);
+            // A lookup may start a thread, and the caller holds the monitor of its recipes.
+            socket.runLocalStep(loop, () -> {
+                if (socket.isOpen()) {
+                    resolve(round);
+                }
+            });
+        }
+
+        private void resolve(long round) {
             var unused = names.lookup(server.getHostString())
                     .whenCompleteAsync(
                             (addresses, failure) -> {

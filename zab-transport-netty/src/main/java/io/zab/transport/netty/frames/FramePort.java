@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import io.zab.transport.netty.keys.TlsFailures;
 import io.zab.transport.netty.loop.EventLoops;
@@ -30,14 +31,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A listening port with an event loop of its own. Until its first frame has been accepted, a connection has a deadline
  * and a small allowance of bytes, and competes only with other such connections.
  */
 public final class FramePort implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FramePort.class);
+    private static final Logger LOG = RelayedLogger.of(FramePort.class);
 
     /** The limit of the first frame, which carries the token. */
     static final int FIRST_FRAME_BYTES_MAX = 8 << 10;

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Wakeups;
 import io.zab.transport.netty.loop.Buffers;
 import java.io.IOException;
@@ -24,11 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One connection. A frame is a length of four bytes and that many bytes. Any thread may send and close. */
 public final class FrameSocket {
-    private static final Logger LOG = LoggerFactory.getLogger(FrameSocket.class);
+    private static final Logger LOG = RelayedLogger.of(FrameSocket.class);
     private static final int WRITE_BYTES = 16_000;
     private static final int POLL_MILLIS = 20;
 

@@ -9,6 +9,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loops that the endpoints of one transport share. They run while any endpoint is open.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * thread would outlive {@code close()} by a second.
  */
 public final class EventLoops {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.transport.netty.NettyTransport");
+    private static final Logger LOG = RelayedLogger.of("io.zab.transport.netty.NettyTransport");
 
     private final boolean preferEpoll;
     private final int threads;

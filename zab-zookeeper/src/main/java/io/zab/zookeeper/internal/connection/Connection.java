@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.connection;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.auth.Logins;
 import io.zab.zookeeper.internal.session.OwnedSession;
 import io.zab.zookeeper.internal.wire.ConnectRequest;
@@ -13,14 +14,13 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One client's connection: its frames, its backpressure and its end. */
 public final class Connection implements OwnedSession.Attachment {
     /** ZooKeeper's default {@code jute.maxbuffer}. */
     public static final int FRAME_BYTES_MAX = 0xfffff;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final Logger LOG = RelayedLogger.of(Connection.class);
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** While requests wait, the socket is still read up to here, so that the server sees pings and its end. */
     private static final int READ_AHEAD_BYTES = 16 * 1024;

@@ -1,15 +1,15 @@
 package io.zab.zookeeper.internal.connection;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.session.Host;
 import io.zab.zookeeper.internal.wire.OpCode;
 import io.zab.zookeeper.internal.wire.Request;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Chooses the limit of the tree that each write carries, and warns before the tree reaches it. */
 final class TreeLimit {
-    private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
+    private static final Logger LOG = RelayedLogger.of(Frontend.class);
     /** Locks may exceed the limit by one part in this many. */
     private static final int RESERVE_SHARE = 32;
 

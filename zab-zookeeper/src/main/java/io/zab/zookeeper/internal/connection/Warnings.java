@@ -1,13 +1,13 @@
 package io.zab.zookeeper.internal.connection;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.session.Host;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs what clients cause, at a rate that they cannot use to fill the disk. */
 final class Warnings {
-    private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
+    private static final Logger LOG = RelayedLogger.of(Frontend.class);
     private static final long PERIOD = TimeUnit.SECONDS.toNanos(10);
     private static final int PER_PERIOD = 5;
 

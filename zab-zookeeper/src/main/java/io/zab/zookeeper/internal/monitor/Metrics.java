@@ -7,6 +7,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.ZabNode;
+import io.zab.concurrent.Pinned;
 import io.zab.zookeeper.ZkStatus;
 import io.zab.zookeeper.internal.connection.Durations;
 import io.zab.zookeeper.internal.connection.Inspection;
@@ -102,12 +103,12 @@ final class Metrics implements MetricsListener {
         addEnsemble(values, server);
         addSummary(values, "readlatency", server.readLatency());
         addSummary(values, "updatelatency", server.updateLatency());
-        synchronized (this) {
+        Pinned.runLocked(this, () -> {
             values.put("looking_count", elections);
             addSummary(values, "fsynctime", fsyncs);
             addSummary(values, "snapshottime", snapshots);
             addSummary(values, "election_time", failovers);
-        }
+        });
     }
 
     private static void addFileDescriptors(Map<String, Object> values) {

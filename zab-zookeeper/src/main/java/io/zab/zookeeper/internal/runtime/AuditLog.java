@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.runtime;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.auth.Schemes;
 import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
@@ -19,14 +20,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the writes of this process's clients in ZooKeeper's audit format. It runs on the apply thread, so it also sees
  * the write of a client that has disconnected, and a slow appender delays writes instead of losing lines.
  */
 final class AuditLog {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.audit.zookeeper");
+    private static final Logger LOG = RelayedLogger.of("io.zab.audit.zookeeper");
     /** Indexed by the flags of a create. */
     private static final List<String> NODE_TYPES = List.of(
             "persistent",

@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.runtime;
 
+import io.zab.concurrent.Pinned;
 import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.State;
@@ -121,9 +122,12 @@ final class Inbox {
         wake();
     }
 
+    /** Any thread. */
     void addTask(Runnable task) {
-        append(new Task(task));
-        wake();
+        Pinned.run(() -> {
+            append(new Task(task));
+            wake();
+        });
     }
 
     private synchronized void append(Item item) {
@@ -188,8 +192,10 @@ final class Inbox {
         return taken;
     }
 
-    synchronized void close() {
-        closed = true;
-        take();
+    void close() {
+        Pinned.runLocked(this, () -> {
+            closed = true;
+            take();
+        });
     }
 }

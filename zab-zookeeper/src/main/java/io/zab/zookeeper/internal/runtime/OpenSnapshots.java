@@ -1,6 +1,7 @@
 package io.zab.zookeeper.internal.runtime;
 
 import io.zab.Snapshot;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.tree.Change;
 import io.zab.zookeeper.internal.tree.Tree;
@@ -11,14 +12,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots that are being written. Each keeps the nodes alive that have since been replaced or deleted. If the heap
  * cannot hold those beside the tree, the apply thread waits for the snapshot.
  */
 final class OpenSnapshots {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenSnapshots.class);
+    private static final Logger LOG = RelayedLogger.of(OpenSnapshots.class);
     private static final long WAIT_SECONDS = 30;
 
     private static final class Writing {

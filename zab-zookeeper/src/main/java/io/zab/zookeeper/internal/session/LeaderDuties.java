@@ -1,6 +1,7 @@
 package io.zab.zookeeper.internal.session;
 
 import io.zab.collect.PersistentMap;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.Sessions;
 import io.zab.zookeeper.internal.state.State;
@@ -13,11 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What the leader does for the cluster: it suspects silent owners, expires their sessions, and reaps nodes. */
 public final class LeaderDuties {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
+    private static final Logger LOG = RelayedLogger.of(LeaderDuties.class);
     /** The follower timeouts that observers get to find a new leader. Only a connected one can hold a version back. */
     private static final int RECONNECT_TIMEOUTS = 3;
 

@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.session;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.Sessions;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Times the clients of this process, and holds the lease under which it may answer them.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * before its ephemeral nodes go. The remaining T/3 covers a delay of T/10 and clocks that are 10% fast or slow.
  */
 public final class SessionOwner {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionOwner.class);
+    private static final Logger LOG = RelayedLogger.of(SessionOwner.class);
     private static final long BARRIER_DEADLINE_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private final Host host;

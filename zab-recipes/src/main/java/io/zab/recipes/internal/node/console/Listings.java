@@ -297,30 +297,34 @@ public final class Listings {
     }
 
     private @Nullable Map<String, @Nullable Object> hold(ClaimId claim, int waiters) {
-        synchronized (process) {
-            LockState.Request request = node.parts().locks().request(claim);
-            if (request == null) {
-                return null;
-            }
-            Map<String, @Nullable Object> row = object(
-                    "name",
-                    request.name(),
-                    "kind",
-                    request.kind().name(),
-                    "node",
-                    node.state().sessions().peerOf(claim).value(),
-                    "application",
-                    node.state().applications().of(claim.session()).name(),
-                    "host",
-                    InstanceList.hostOf(node.state(), claim.session()),
-                    "since",
-                    Row.time(request.grantedAt()),
-                    "waiters",
-                    waiters,
-                    "revoked",
-                    node.parts().locks().isRevoked(claim));
-            return withToken(row, request.name(), request.token());
+        return process.callLocked(() -> Optional.ofNullable(readHold(claim, waiters)))
+                .orElse(null);
+    }
+
+    private @Nullable Map<String, @Nullable Object> readHold(ClaimId claim, int waiters) {
+
+        LockState.Request request = node.parts().locks().request(claim);
+        if (request == null) {
+            return null;
         }
+        Map<String, @Nullable Object> row = object(
+                "name",
+                request.name(),
+                "kind",
+                request.kind().name(),
+                "node",
+                node.state().sessions().peerOf(claim).value(),
+                "application",
+                node.state().applications().of(claim.session()).name(),
+                "host",
+                InstanceList.hostOf(node.state(), claim.session()),
+                "since",
+                Row.time(request.grantedAt()),
+                "waiters",
+                waiters,
+                "revoked",
+                node.parts().locks().isRevoked(claim));
+        return withToken(row, request.name(), request.token());
     }
 
     private Stream<Row> settings() {

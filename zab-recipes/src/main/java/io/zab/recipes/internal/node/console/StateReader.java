@@ -54,7 +54,7 @@ public final class StateReader {
 
     /** Returns the holders of a lock, a semaphore or an election, whichever has the name. */
     public List<Holder> holders(String name) {
-        synchronized (node.process()) {
+        return node.process().callLocked(() -> {
             Kind kind = HELD_KINDS.stream()
                     .filter(each -> node.state().checkName(each, name) == null)
                     .findFirst()
@@ -62,7 +62,7 @@ public final class StateReader {
             return all(new Query.Holders(kind, name), View.Held.class)
                     .map(View.Held::holder)
                     .toList();
-        }
+        });
     }
 
     private <V extends View> Stream<V> all(Query query, Class<V> type) {

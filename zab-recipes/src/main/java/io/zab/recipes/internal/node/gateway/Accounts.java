@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Scheduler;
@@ -15,14 +16,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Divides a server among its tokens. Each {@link Account} refuses what exceeds its share. If the total is still too high, as
  * after the state has grown, the token that uses most gives way, so no service displaces a smaller one.
  */
 final class Accounts {
-    private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
+    private static final Logger LOG = RelayedLogger.of(Accounts.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final String DISPLACED = "another client needs the connection";
 

@@ -5,6 +5,7 @@ import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.StorageLowException;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
@@ -29,11 +30,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A server's end of one link. After the {@link Handshake}, it serves the client's commands and read barriers. */
 final class Connection implements Gateway.Accepted {
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final Logger LOG = RelayedLogger.of(Connection.class);
 
     /** A client may be this far behind, plus the size of the largest batch of views that it has been sent. */
     private static final int BEHIND_BYTES_MAX = 4 << 20;

@@ -148,9 +148,8 @@ public final class ConfigHandle implements ConfigStore {
 
     private void commitInSession(List<Operation> operations, RecipeHost.Completion completion) {
         LongFunction<byte[]> record = session -> Records.encode(new ConfigCommand.Commit(session, operations));
-        Lease lease;
-        synchronized (process) {
-            lease = commitsAwaitingSession > 0 ? null : process.session().usableLease();
+        Optional<Lease> usable = process.callLocked(() -> {
+            Lease lease = commitsAwaitingSession > 0 ? null : process.session().usableLease();
             if (lease == null) {
                 commitsAwaitingSession++;
                 SessionTask.run(
@@ -164,10 +163,10 @@ public final class ConfigHandle implements ConfigStore {
                             commitsAwaitingSession--;
                             completion.complete(null, failure);
                         });
-                return;
             }
-        }
-        process.proposeOrWait(record.apply(lease.session()), completion);
+            return Optional.ofNullable(lease);
+        });
+        usable.ifPresent(lease -> process.proposeOrWait(record.apply(lease.session()), completion));
     }
 
     @Override

@@ -62,7 +62,7 @@ final class Registrations implements StateListener {
     }
 
     Registration add(String key, byte[] value) {
-        synchronized (process) {
+        return process.callLocked(() -> {
             process.requireOpen();
             // The random process id tells this registration from those of the peer's earlier processes.
             Key added = new Key(process.settings().processId() + ++count, key, value);
@@ -70,7 +70,7 @@ final class Registrations implements StateListener {
             byKey.computeIfAbsent(key, any -> new ArrayList<>(1)).add(added);
             added.write();
             return added;
-        }
+        });
     }
 
     /** Returns whether the key has an open registration. Any thread. */
@@ -451,9 +451,8 @@ final class Registrations implements StateListener {
 
         @Override
         public void close() {
-            synchronized (process) {
-                end(new CancellationException("The registration was closed before its key was written"));
-            }
+            process.runLocked(
+                    () -> end(new CancellationException("The registration was closed before its key was written")));
         }
     }
 }

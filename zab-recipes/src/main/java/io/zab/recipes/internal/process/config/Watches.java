@@ -4,6 +4,7 @@ import static io.zab.recipes.internal.process.RecipeLog.LOG;
 
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
+import io.zab.concurrent.Pinned;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
@@ -50,7 +51,7 @@ final class Watches implements StateListener {
     Watch add(String prefix, OptionalLong afterRevision, Watcher watcher) {
         Cursor cursor = new Cursor(
                 Objects.requireNonNull(prefix, "prefix"), afterRevision, Objects.requireNonNull(watcher, "watcher"));
-        synchronized (process) {
+        process.runLocked(() -> {
             process.requireOpen();
             process.views().follow(new Query.Prefix(prefix), cursor.onServerChange);
             cursors.add(prefix, cursor);
@@ -59,7 +60,7 @@ final class Watches implements StateListener {
             } else {
                 cursor.begin();
             }
-        }
+        });
         return cursor;
     }
 
@@ -188,9 +189,7 @@ final class Watches implements StateListener {
         /** @param caughtUp whether the watcher has received everything in the view of the latest turn */
         private void proceed(boolean caughtUp) {
             if (caughtUp && changedAfter == UNCHANGED) {
-                synchronized (position) {
-                    idle = !closed;
-                }
+                Pinned.runLocked(position, () -> idle = !closed);
             } else if (caughtUp ? moveTo(Math.max(changedAfter, revision())) : !isClosed()) {
                 dispatchTurn();
             }
@@ -220,9 +219,8 @@ final class Watches implements StateListener {
                 try {
                     caughtUp = deliver(view) && isLatest;
                 } finally {
-                    synchronized (process) {
-                        proceed(caughtUp);
-                    }
+                    boolean isCaughtUp = caughtUp;
+                    process.runLocked(() -> proceed(isCaughtUp));
                 }
             });
         }
@@ -286,47 +284,43 @@ final class Watches implements StateListener {
 
         /** Returns false, and leaves the revision as it is, if the watch is closed. */
         private boolean moveTo(long next) {
-            synchronized (position) {
+            return Pinned.callLocked(position, () -> {
                 if (!closed) {
                     revision = next;
                 }
                 return !closed;
-            }
+            });
         }
 
         /** Stops following {@link #checked}, and returns whether the cursor was idle. */
         private boolean stopIdling() {
-            synchronized (position) {
+            return Pinned.callLocked(position, () -> {
                 boolean wasIdle = idle;
                 revision = revision();
                 idle = false;
                 return wasIdle;
-            }
+            });
         }
 
         private boolean isClosed() {
-            synchronized (position) {
-                return closed;
-            }
+            return Pinned.callLocked(position, () -> closed);
         }
 
         @Override
         public long revision() {
-            synchronized (position) {
-                return idle ? checked : revision;
-            }
+            return Pinned.callLocked(position, () -> idle ? checked : revision);
         }
 
         @Override
         public void close() {
-            synchronized (position) {
+            Pinned.runLocked(position, () -> {
                 stopIdling();
                 closed = true;
-            }
-            synchronized (process) {
+            });
+            process.runLocked(() -> {
                 cursors.remove(prefix, this);
                 process.views().unfollow(new Query.Prefix(prefix), onServerChange);
-            }
+            });
         }
     }
 }

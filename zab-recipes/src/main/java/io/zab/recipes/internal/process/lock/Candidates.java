@@ -35,18 +35,24 @@ public final class Candidates implements StateListener {
     }
 
     Candidacy start(LockRequests requests, LeaderTask task) {
-        synchronized (process) {
+        process.requireOpen();
+        Candidate candidate = new Candidate(requests, task);
+        process.runLocked(() -> {
             process.requireOpen();
-            Candidate candidate = new Candidate(requests, task);
-            candidate.thread.start();
             // Pruning only when the set has doubled keeps the cost per start constant.
             if (running.size() >= pruneAtSize) {
-                running.removeIf(each -> !each.thread.isAlive());
+                running.removeIf(each -> each.isClosed() && !each.thread.isAlive());
                 pruneAtSize = 2 * running.size();
             }
             running.add(candidate);
-            return candidate;
+        });
+        try {
+            candidate.thread.start(); // This waits for the operating system, so it must not hold the monitor.
+        } catch (RuntimeException | Error noThread) {
+            candidate.close();
+            throw noThread;
         }
+        return candidate;
     }
 
     @Override

@@ -143,28 +143,33 @@ final class LeaderWatches implements StateListener {
         }
 
         private void deliver() {
-            Optional<LeaderInfo> leader;
-            synchronized (process) {
-                busy = isDue();
-                if (!busy) {
-                    return;
-                }
-                if (process.host().isSuspended()) {
-                    process.scheduler().after(RETRY_NANOS, () -> process.host().dispatch(this::deliver));
-                    return;
-                }
-                leader = leader();
-                delivered = leaderToken();
+            process.callLocked(this::nextCall).ifPresent(Runnable::run);
+        }
+
+        private Optional<Runnable> nextCall() {
+            busy = isDue();
+            if (!busy) {
+                return Optional.empty();
             }
+            if (process.host().isSuspended()) {
+                process.scheduler().after(RETRY_NANOS, () -> process.host().dispatch(this::deliver));
+                return Optional.empty();
+            }
+            Optional<LeaderInfo> leader = leader();
+            delivered = leaderToken();
+            return Optional.of(() -> callListener(leader));
+        }
+
+        private void callListener(Optional<LeaderInfo> leader) {
             try {
                 listener.accept(leader);
             } catch (Throwable t) {
                 LOG.warn("A listener of {} threw an exception; the watch continues", Kind.ELECTION.named(name), t);
             }
-            synchronized (process) {
+            process.runLocked(() -> {
                 busy = false;
                 wake();
-            }
+            });
         }
 
         @Override

@@ -37,18 +37,25 @@ final class HandlerPool implements Executor {
         brief = areBrief;
     }
 
+    /** Starts a thread if none is free, which waits for the operating system. So the caller must not hold the recipes' monitor. */
     @Override
-    public synchronized void execute(Runnable task) {
+    public void execute(Runnable task) {
+        if (!offer(task)) {
+            factory.newThread(() -> work(task)).start();
+        }
+    }
+
+    /** Gives the task to a free thread, and returns false if there is none. */
+    synchronized boolean offer(Runnable task) {
         if (tasks.size() >= asleep.size() + awake.size()) {
-            Thread added = factory.newThread(this::work);
-            added.start();
-            awake.add(added);
+            return false;
         }
         tasks.add(task);
         Thread next = recruit();
         if (next != null) {
             Wakeups.wake(next);
         }
+        return true;
     }
 
     /** Called by a task that will return without blocking, so that its thread can run a task that it submits. */
@@ -66,9 +73,9 @@ final class HandlerPool implements Executor {
         return next;
     }
 
-    private void work() {
+    private void work(Runnable first) {
         Thread self = Thread.currentThread();
-        for (Runnable task = awaitTask(self); task != null; task = awaitTask(self)) {
+        for (Runnable task = first; task != null; task = awaitTask(self)) {
             Thread.interrupted();
             try {
                 task.run();

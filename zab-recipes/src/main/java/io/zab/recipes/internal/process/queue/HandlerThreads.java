@@ -1,7 +1,9 @@
 package io.zab.recipes.internal.process.queue;
 
+import io.zab.concurrent.ThreadLimit;
 import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,21 +32,28 @@ final class HandlerThreads {
         if (pool == null) {
             pool = new HandlerPool(this::newThread);
         }
-        execute(pool, task, onRejected);
+        HandlerPool own = pool;
+        if (!own.offer(guarded(task)) && !process.host().tryDispatchInternal(() -> execute(own, task, onRejected))) {
+            onRejected.accept(new RejectedExecutionException(ThreadLimit.REACHED));
+        }
     }
 
     private void execute(Executor executor, Runnable task, Consumer<Throwable> onRejected) {
         try {
-            executor.execute(() -> {
-                try {
-                    task.run();
-                } catch (OutOfMemoryError e) {
-                    process.host().fail(e); // The task catches what the handler throws, so it could not free its slot.
-                }
-            });
+            executor.execute(guarded(task));
         } catch (RuntimeException | Error e) {
             process.runLocked(() -> onRejected.accept(e));
         }
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (OutOfMemoryError e) {
+                process.host().fail(e); // The task catches what the handler throws, so it could not free its slot.
+            }
+        };
     }
 
     /** Called on the thread of a handler that has returned, so that this thread can run the next one. */

@@ -68,7 +68,7 @@ final class ItemRun {
         dispatch(() -> {
             boolean valid = hold.isValid();
             boolean started = valid && callStart();
-            synchronized (process) {
+            process.runLocked(() -> {
                 calling = false;
                 if (!started) {
                     needsStop = false;
@@ -77,7 +77,7 @@ final class ItemRun {
                     dispatchStop();
                 }
                 reconcileIfOver();
-            }
+            });
         });
     }
 
@@ -150,10 +150,10 @@ final class ItemRun {
             } catch (Throwable t) {
                 onStopped(t);
             }
-            synchronized (process) {
+            process.runLocked(() -> {
                 calling = false;
                 reconcileIfOver();
-            }
+            });
         });
     }
 
@@ -165,9 +165,7 @@ final class ItemRun {
                     Checks.quote(item),
                     failure);
         }
-        synchronized (process) {
-            release(false);
-        }
+        process.runLocked(() -> release(false));
     }
 
     private void onReleasedByHandler(Outbox.Waiter waiter) {

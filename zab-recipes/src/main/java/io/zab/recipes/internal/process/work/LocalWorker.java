@@ -275,10 +275,10 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
     @Override
     public void reportLoad(int current) {
         Checks.require(Checks.range("the load", current, 0, Integer.MAX_VALUE));
-        synchronized (process) {
+        process.runLocked(() -> {
             load = current;
             reportIfChanged();
-        }
+        });
     }
 
     private void reportIfChanged() {
@@ -301,13 +301,13 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
 
     @Override
     public CompletableFuture<Void> drain() {
-        synchronized (process) {
+        process.runLocked(() -> {
             if (!draining) {
                 markDraining(new CancellationException("The worker was drained before it had joined"));
                 List.copyOf(runs.values()).forEach(ItemRun::stop);
                 leaveIfDrained();
             }
-        }
+        });
         return drained.subscribe();
     }
 

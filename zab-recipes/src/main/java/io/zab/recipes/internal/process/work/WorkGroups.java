@@ -125,7 +125,7 @@ public final class WorkGroups implements StateListener {
         private Worker add(@Nullable String workerName, int capacity, WorkHandler handler) {
             Objects.requireNonNull(handler, "handler");
             Checks.require(Checks.range("the capacity", capacity, 1, WorkCommand.WEIGHT_MAX));
-            synchronized (process) {
+            return process.callLocked(() -> {
                 process.requireOpen();
                 long key = process.settings().processId() + ++created;
                 LocalWorker worker = new LocalWorker(
@@ -133,7 +133,7 @@ public final class WorkGroups implements StateListener {
                 workers.put(key, worker);
                 worker.join();
                 return worker;
-            }
+            });
         }
     }
 }
