@@ -26,11 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>io.zab</groupId>
-      <artifactId>zab-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.zab</groupId>
-      <artifactId>zab-transport-netty</artifactId>
+      <artifactId>zab-embedded</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

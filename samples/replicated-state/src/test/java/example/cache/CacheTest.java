@@ -1,110 +1,98 @@
 package example.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.zab.Codec;
-import io.zab.Mount;
-import io.zab.PeerId;
-import io.zab.Transaction;
+import io.zab.Replicated;
 import io.zab.ZabNodeBuilder;
-import io.zab.Zxid;
 import io.zab.testkit.Layouts;
-import io.zab.testkit.Simulation;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class CacheTest {
-    static Mount<Command, Boolean, Cache> addCache(ZabNodeBuilder builder) {
-        var cache = Mount.of(1, "cache", 1, Codec.records(Command.class), new Cache());
-        builder.mount(cache);
+    private static final Instant LATER = Instant.now().plusSeconds(3600);
+
+    /** The record's methods are ordinary code, so a test can run them on ordinary collections. */
+    private final Cache plain = new Cache(
+            new HashMap<>(),
+            new TreeSet<>(Comparator.comparing(Cache.Timer::due).thenComparing(Cache.Timer::key)));
+
+    static Replicated<Cache> addCache(ZabNodeBuilder builder) {
+        var cache = Replicated.of(1, "cache", Cache.class);
+        builder.mount(cache.mount());
         return cache;
     }
 
     @Test
+    void replacedEntryOutlivesItsOldTimer() {
+        plain.put("colour", "blue", Instant.EPOCH);
+        List<Cache.Timer> due = plain.dueAt(Instant.EPOCH);
+        plain.put("colour", "red", LATER);
+
+        plain.expire(due.getFirst());
+
+        assertEquals(Optional.of("red"), plain.get("colour"));
+    }
+
+    @Test
+    void removalAlsoRemovesTheTimer() {
+        plain.put("colour", "blue", LATER);
+
+        assertTrue(plain.remove("colour"));
+
+        assertEquals(Set.of(), plain.timers());
+        assertFalse(plain.remove("colour"));
+    }
+
+    @Test
+    void storedTypesStayCompatible() {
+        Layouts.assertCompatible(Replicated.of(1, "cache", Cache.class), Path.of("src/test/layouts/cache.txt"));
+    }
+
+    @Test
     @ZabCluster(factory = "addCache")
-    void entrySurvivesTheLeadersDeath(TestCluster<Mount<Command, Boolean, Cache>> cluster) throws Exception {
+    void entrySurvivesTheLeadersDeath(TestCluster<Replicated<Cache>> cluster) throws Exception {
         int leader = cluster.awaitLeader();
-        cluster.get(leader).propose(new Command.Put("colour", "blue", 60)).get();
+        cluster.get(leader).execute(all -> all.put("colour", "blue", LATER)).get();
 
         cluster.kill(leader);
 
         var cache = cluster.get(cluster.awaitLeader());
-        assertEquals(
-                Optional.of("blue"), cache.read(state -> state.get("colour")).get());
-        cluster.assertReplicasAgree();
-        cluster.assertStateSurvivesRestore();
-    }
-
-    @Test
-    void layoutsStayCompatible() {
-        Layouts.assertCompatible(Codec.records(Command.class), Path.of("src/test/layouts/commands.txt"));
-        Layouts.assertCompatible(Cache.STATE, Path.of("src/test/layouts/snapshot.txt"));
-    }
-
-    @Test
-    void replicasAgreeUnderFaults() {
-        Simulation.typed(Codec.records(Command.class), Cache::new)
-                .commands(random -> switch (random.nextInt(4)) {
-                    case 0 -> new Command.Remove("key" + random.nextInt(5));
-                    case 1 -> new Command.RemoveExpired();
-                    default -> new Command.Put("key" + random.nextInt(5), "value" + random.nextInt(), 60);
-                })
-                .build()
-                .run(20); // seeds 1 to 20
+        assertEquals(Optional.of("blue"), cache.read().get().get("colour"));
     }
 
     @Test
     @ZabCluster(factory = "addCache")
-    void anotherNodeSeesAWrite(TestCluster<Mount<Command, Boolean, Cache>> cluster) throws Exception {
-        var here = cluster.get(1);
-        var there = cluster.get(2);
+    void anotherNodeWatchesAWrite(TestCluster<Replicated<Cache>> cluster) throws Exception {
+        var changed = new LinkedBlockingQueue<String>();
+        cluster.get(2).watch(Cache::entries, (key, _) -> changed.add(key));
 
-        Zxid written = here.proposeWithZxid(new Command.Put("colour", "blue", 60))
-                .get()
-                .zxid();
-        Optional<String> colour =
-                there.readAtLeast(written, state -> state.get("colour")).get();
+        cluster.get(1).execute(all -> all.put("colour", "blue", LATER)).get();
 
-        assertEquals(Optional.of("blue"), colour);
-        ChangeFeed feed = there.readLocal(state -> state.changes).get();
-        assertEquals(new ChangeFeed.Change("colour", Optional.of("blue")), feed.take());
+        assertEquals("colour", changed.take());
     }
 
     @Test
     @ZabCluster(factory = "addCache")
-    void expiryRemovesOnlyExpiredEntries(TestCluster<Mount<Command, Boolean, Cache>> cluster) throws Exception {
-        var cache = cluster.get(cluster.awaitLeader());
-        cache.propose(new Command.Put("old", "value", 0)).get();
-        cache.propose(new Command.Put("new", "value", 3600)).get();
+    void expiryRemovesOnlyExpiredEntries(TestCluster<Replicated<Cache>> cluster) throws Exception {
+        cluster.get(1).execute(all -> all.put("old", "value", Instant.EPOCH)).get();
+        cluster.get(1).execute(all -> all.put("new", "value", LATER)).get();
 
-        try (ExpiryTask task = new ExpiryTask(cache)) {
-            task.onLeading(1);
-            cluster.await(() -> cache.read(state -> state.get("old")).get().isEmpty());
-        }
+        CacheNode.removeExpired(cluster.get(2));
 
-        assertEquals(Optional.of("value"), cache.read(state -> state.get("new")).get());
-    }
-
-    static Transaction at(Instant time) {
-        return new Transaction(Zxid.of(1, 1), new PeerId(1), time, ByteBuffer.allocate(0));
-    }
-
-    @Test
-    void entryExpiresByTheLeadersTime() {
-        Cache cache = new Cache();
-        cache.apply(new Command.Put("colour", "blue", 60), at(Instant.EPOCH));
-
-        cache.apply(new Command.RemoveExpired(), at(Instant.EPOCH.plusSeconds(60)));
-        assertEquals(Optional.of("blue"), cache.get("colour"));
-
-        cache.apply(new Command.RemoveExpired(), at(Instant.EPOCH.plusSeconds(61)));
-        assertEquals(Optional.empty(), cache.get("colour"));
+        assertEquals(Set.of("new"), cluster.get(3).read().get().entries().keySet());
     }
 }

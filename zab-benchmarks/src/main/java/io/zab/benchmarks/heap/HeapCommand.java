@@ -18,7 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The {@code heap} command. It measures the state of the tutorial: a {@link TreeMap} that {@code snapshot()} copies. */
+/** The {@code heap} command. It measures the manual's state machine: a {@link TreeMap} that {@code snapshot()} copies. */
 @Command(
         name = "heap",
         description = "Measures the pause and the heap of a snapshot that copies a map.",

@@ -71,7 +71,7 @@ public final class ThreeNodes {
         throw new IllegalStateException("No node has become the leader within a minute");
     }
 
-    /** Its only command is a number. Start a service from docs/tutorial.md, whose commands can grow. */
+    /** Its only command is a number. The commands in docs/develop/build-a-service.md can grow. */
     static final class Sum implements TypedStateMachine<Long, Long> {
         private long total;
 

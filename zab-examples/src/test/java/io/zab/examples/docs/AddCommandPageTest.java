@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The examples of "Add a command" in docs/develop/change-a-state-machine.md. */
 class AddCommandPageTest {
-    /** The second release of the tutorial's state machine. */
+    /** The second release of the manual's state machine. */
     static class Seats implements TypedStateMachine<Seats.Command, Integer> {
         sealed interface Command {}
 

@@ -66,10 +66,10 @@ class GrowthTest extends ProductionPage {
 
         classPath = processes.compile("second", CLASS_PATH, SecondRelease::edit, TUTORIAL, PAGE);
         restart(1);
-        takeSnapshot(1); // The added field is still empty.
+        takeSnapshot(1); // The added map is still empty.
         restart(2, 3);
         note = "window";
-        await("a booking with the added field", () -> book("noted", "ann"));
+        await("a booking with a note", () -> book("noted", "ann"));
         for (int id = 1; id <= 3; id++) {
             takeSnapshot(id);
         }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Examples of docs/develop/large-state.md. */
+/** The examples of "A large state" in docs/reference/state-machines.md. */
 @Tag("integration")
 class LargeStatePageTest {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -79,7 +79,7 @@ class LargeStatePageTest {
         return mount;
     }
 
-    /** Each node restores the other release's snapshot, and the tutorial's codec can read every snapshot. */
+    /** Each node restores the other release's snapshot, and the first release's codec can read every snapshot. */
     private void rollOut(TestCluster<Mount<?, Integer, ?>> cluster, Supplier<Mount<?, Integer, ?>> next)
             throws Exception {
         release = next;

@@ -57,6 +57,6 @@ class ManySeats implements TypedStateMachine<ManySeats.Command, Integer> {
 
     @Override
     public StateDigest replicaDigest() {
-        return StateDigest.ofSnapshot(2); // sorted, but in another order than the tutorial's version 1
+        return StateDigest.ofSnapshot(2); // sorted, but in another order than version 1
     }
 }

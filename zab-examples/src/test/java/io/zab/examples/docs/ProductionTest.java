@@ -1,6 +1,8 @@
 package io.zab.examples.docs;
 
 import static io.zab.examples.docs.SeatsProcesses.CLASS_PATH;
+import static io.zab.examples.docs.SeatsProcesses.STATE_MACHINE;
+import static io.zab.examples.docs.SeatsProcesses.STATE_MACHINE_SERVICE;
 import static io.zab.examples.docs.SeatsProcesses.TUTORIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,11 +19,11 @@ import org.junit.jupiter.api.Timeout;
 class ProductionTest extends ProductionPage {
     @Test
     void oneBuildOpensTheTutorialsDataReplacesAMachineGrowsAndRestores() throws Exception {
-        bookWithTheTutorial(classPath);
+        bookAtEachNode(classPath, "booked");
         processes.killAll();
         startReady(1, 2, 3);
-        assertThat(send(1, "GET", "/seats").body()).isEqualTo("{A1=ann}\n");
-        assertThat(send(2, "PUT", "/seats/B1/kim").body()).isEqualTo("2\n");
+        assertThat(send(1, "GET", "/seats").body()).isEqualTo("[A1=ann]\n");
+        assertThat(send(2, "PUT", "/seats/B1/kim").body()).isEqualTo("booked\n");
         assertThat(send(3, "PUT", "/seats/B1/lee").statusCode()).isEqualTo(409);
         assertThat(send(3, "GET", "/metrics").body()).contains("zab_proposals_total", "zab_backup_age", "zab_tls_");
         operate();
@@ -35,15 +37,15 @@ class ProductionTest extends ProductionPage {
         startReady(1);
 
         editSettings("ZAB_PEERS=.*", block("ZAB_PEERS=").strip().replace(":" + ports.get(2), ":" + ports.get(10)));
-        growAndRestore("{A1=ann, B1=kim, C1=max}\n");
+        growAndRestore("[A1=ann, B1=kim, C1=max]\n");
     }
 
     @Test
     void fixedVotersOfTheLastReleaseGainDynamicMembershipNodeByNode() throws Exception {
         String release = BaselineRelease.exampleJar().toString();
         var untagged = SeatsProcesses.untaggedSeats();
-        classPath = processes.compile("untagged", CLASS_PATH, untagged, TUTORIAL, PAGE);
-        bookWithTheTutorial(processes.compile("old", release, untagged, TUTORIAL));
+        classPath = processes.compile("untagged", CLASS_PATH, untagged, STATE_MACHINE, STATE_MACHINE_SERVICE);
+        bookAtEachNode(processes.compile("old", release, untagged, STATE_MACHINE), "1");
         for (int id = 1; id <= 3; id++) {
             processes.kill(id);
             processes.start(classPath, id, peers);
@@ -59,24 +61,28 @@ class ProductionTest extends ProductionPage {
     @Test
     void processExitsAfterAFatalErrorAndTheOthersKeepServing() throws Exception {
         editSettings("ZAB_JOIN_ONLY=true", "");
+        startReady(1, 2, 3);
+        await("the booking", () -> send(1, "PUT", "/seats/A1/ann").statusCode() == 200);
+        stop(3);
+        run("rm -r data/3");
+
+        // A node without data learns only from the leader that it would misread the record.
         String good = classPath;
         classPath = processes.compile(
                 "bad",
                 CLASS_PATH,
-                source -> source.replace("guests.get(book.seat())", "book.seat().substring(9)"),
+                source -> source.replace("record Seats(", "record Seats(Set<Long> rows, "),
                 TUTORIAL,
                 PAGE);
         start(3);
-        classPath = good;
-        startReady(1, 2);
-        awaitStatus(3, "/health/ready");
-
-        await("the booking", () -> send(1, "PUT", "/seats/A1/ann").statusCode() == 200);
 
         assertThat(processes.nodes.get(3).waitFor(2, TimeUnit.MINUTES)).isTrue();
         assertThat(processes.nodes.get(3).exitValue()).isOne();
+        assertThat(directory.resolve("3.log")).content().contains("The node has stopped");
+        awaitStatus(1, "/seats");
+        classPath = good;
         startReady(3);
-        assertThat(send(3, "GET", "/seats").body()).isEqualTo("{A1=ann}\n");
+        assertThat(send(3, "GET", "/seats").body()).isEqualTo("[A1=ann]\n");
     }
 
     private void operate() throws Exception {
@@ -96,12 +102,12 @@ class ProductionTest extends ProductionPage {
         assertThat(run("zab check-backup --from monday.backup")).contains("is intact");
     }
 
-    private void bookWithTheTutorial(String build) throws IOException {
+    private void bookAtEachNode(String build, String answer) throws IOException {
         for (int id = 1; id <= 3; id++) {
             processes.start(build, id, peers);
         }
         for (int id = 1; id <= 3; id++) {
-            assertThat(processes.ask(id, "book A1 ann")).isEqualTo("1");
+            assertThat(processes.ask(id, "book A1 ann")).isEqualTo(answer);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.zab.examples.docs;
 
+import static io.zab.server.ChildJvm.JAVA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
@@ -9,6 +10,7 @@ import io.zab.server.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the programs that the README shows or quotes, and an observer beside them. */
+/** Runs the programs that the README shows or quotes, and the observer of docs/operate/scale-out.md. */
 @Timeout(120)
 @Tag("integration")
 class ReadmeTest {
@@ -96,6 +98,29 @@ class ReadmeTest {
             assertThat(process.waitFor()).isZero();
         } finally {
             process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void seatStaysTakenInTheNextRun(@TempDir Path directory) throws Exception {
+        assertThat(book(directory, "A1", "ann")).contains("Seats[guests={A1=ann}]");
+        assertThat(book(directory, "A1", "bob")).contains("A1 is taken");
+        assertThat(book(directory, "A2", "bob")).contains("Seats[guests={A1=ann, A2=bob}]");
+    }
+
+    /** Runs the README's first example from its source, and returns the output. */
+    private static String book(Path directory, String seat, String guest) throws Exception {
+        String source = Files.readString(Path.of("../README.md")).split("```java\\R|```", 3)[1];
+        Files.writeString(directory.resolve("Seats.java"), source);
+        Process process = new ProcessBuilder(
+                        JAVA, "-XX:TieredStopAtLevel=1", "-cp", SeatsProcesses.CLASS_PATH, "Seats.java", seat, guest)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
+            return out.readAllAsString();
+        } finally {
+            process.destroyForcibly().waitFor();
         }
     }
 

@@ -18,12 +18,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
-/** Compiles the classes of the tutorial's pages, and runs its nodes as processes. */
+/** Compiles the classes of the manual's services for seats, and runs their nodes as processes. */
 final class SeatsProcesses {
     static final Path TUTORIAL = Path.of("../docs/tutorial.md");
+    static final Path STATE_MACHINE = Path.of("../docs/develop/build-a-service.md");
+
+    /** A service with {@code Zab} around that page's state machine. */
+    static final Path STATE_MACHINE_SERVICE = Path.of("src/test/java/io/zab/examples/docs/SeatsService.java");
+
     static final String CLASS_PATH = System.getProperty("java.class.path");
 
-    private static final Pattern CLASS = Pattern.compile("```java\\R(.*?class (\\w+).*?)```", Pattern.DOTALL);
+    /** Only a whole file begins with imports. */
+    private static final Pattern FILE = Pattern.compile("(?ms)^import .*?^(?:class|record) (\\w+).*?^}$");
 
     final Map<Integer, Process> nodes = new ConcurrentHashMap<>();
 
@@ -34,14 +40,14 @@ final class SeatsProcesses {
         this.directory = directory;
     }
 
-    /** Compiles the pages' classes into a folder, and returns the class path that runs them. */
+    /** Compiles the classes of pages or sources into a folder, and returns the class path that runs them. */
     String compile(String folder, String libraries, UnaryOperator<String> edit, Path... pages) throws IOException {
         Path classes = Files.createDirectories(directory.resolve(folder));
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-cp", libraries + File.pathSeparator + CLASS_PATH));
         for (Path page : pages) {
-            for (Matcher source = CLASS.matcher(Files.readString(page)); source.find(); ) {
-                arguments.add(Files.writeString(classes.resolve(source.group(2) + ".java"), edit.apply(source.group(1)))
+            for (Matcher source = FILE.matcher(Files.readString(page)); source.find(); ) {
+                arguments.add(Files.writeString(classes.resolve(source.group(1) + ".java"), edit.apply(source.group()))
                         .toString());
             }
         }
@@ -50,7 +56,7 @@ final class SeatsProcesses {
         return classes + File.pathSeparator + libraries;
     }
 
-    /** Returns an edit that puts {@link UntaggedSeats} in place of the tutorial's state machine. */
+    /** Returns an edit that puts {@link UntaggedSeats} in place of the manual's state machine. */
     static UnaryOperator<String> untaggedSeats() throws IOException {
         String untagged = Files.readString(Path.of("src/test/java/io/zab/examples/docs/UntaggedSeats.java"))
                 .replaceFirst("package .*;", "")
@@ -58,7 +64,7 @@ final class SeatsProcesses {
         return source -> source.contains("class Seats ") ? untagged : source.replace("Seats.Command", "Seats.Book");
     }
 
-    /** Starts the tutorial's node. */
+    /** Starts {@code SeatsNode}. */
     void start(String classPath, int id, String peers) throws IOException {
         var builder = new ProcessBuilder(
                 JAVA, "-XX:TieredStopAtLevel=1", "-cp", classPath, "SeatsNode", String.valueOf(id), peers);
@@ -77,7 +83,7 @@ final class SeatsProcesses {
         }
     }
 
-    /** Types a command at the tutorial's node, and returns its answer. */
+    /** Types a command at a {@code SeatsNode}, and returns its answer. */
     String ask(int id, String command) throws IOException {
         nodes.get(id).outputWriter(UTF_8).append(command).append('\n').flush();
         while (true) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Adds a second command to the tutorial's state machine, and to one that has released a single record. */
+/** Adds a second command to the manual's state machine, and to one that has released a single record. */
 class SecondCommandTest {
     private record Release(Supplier<Mount<?, ?, ?>> mount, BiFunction<String, String, Object> book) {}
 
@@ -29,7 +29,7 @@ class SecondCommandTest {
 
     @Test
     @Tag("integration")
-    void tutorialGainsACommandUnderWrites() throws Exception {
+    void sealedInterfaceGainsACommandUnderWrites() throws Exception {
         rollOut(
                 new Release(Seats::newMount, Seats.Book::new),
                 new Release(AddCommandPageTest.Seats::newMount, AddCommandPageTest.Seats.Book::new),

@@ -1,6 +1,7 @@
 package io.zab.examples.docs;
 
 import static io.zab.examples.docs.SeatsProcesses.CLASS_PATH;
+import static io.zab.examples.docs.SeatsProcesses.STATE_MACHINE;
 import static io.zab.examples.docs.SeatsProcesses.TUTORIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,9 +50,9 @@ class TutorialTest {
         for (int id = 1; id <= 3; id++) {
             nodes.start(classPath, id, peers);
         }
-        assertThat(nodes.ask(1, "book A1 ann")).isEqualTo("1");
-        assertThat(nodes.ask(2, "book A1 bob")).isEqualTo("io.zab.CommandRejectedException: A1 belongs to ann");
-        assertThat(nodes.ask(3, "list")).isEqualTo("{A1=ann}");
+        assertThat(nodes.ask(1, "book A1 ann")).isEqualTo("booked");
+        assertThat(nodes.ask(2, "book A1 bob")).isEqualTo("java.lang.IllegalStateException: A1 belongs to ann");
+        assertThat(nodes.ask(3, "list")).isEqualTo("[A1=ann]");
 
         int leader = 1;
         while (!nodes.ask(leader, "role").equals("LEADING")) {
@@ -59,25 +60,38 @@ class TutorialTest {
         }
         int survivor = leader % 3 + 1;
         nodes.kill(leader);
-        assertThat(nodes.ask(survivor, "book A2 bob")).isEqualTo("2");
+        assertThat(nodes.ask(survivor, "book A2 bob")).isEqualTo("booked");
         nodes.start(classPath, leader, peers);
-        assertThat(nodes.ask(leader, "list")).isEqualTo("{A1=ann, A2=bob}");
+        assertThat(nodes.ask(leader, "list")).isEqualTo("[A1=ann, A2=bob]");
 
         nodes.kill(leader);
         nodes.kill(survivor % 3 + 1);
         assertThat(nodes.ask(survivor, "list")).contains("DeadlinePassedException");
         assertThat(nodes.ask(survivor, "book A3 eve")).contains("DeadlinePassedException");
-        assertThat(nodes.ask(survivor, "local")).isEqualTo("{A1=ann, A2=bob}");
+        assertThat(nodes.ask(survivor, "local")).isEqualTo("[A1=ann, A2=bob]");
 
         nodes.start(classPath, leader, peers);
-        assertThat(nodes.ask(leader, "book A3 eve")).isEqualTo("3");
+        assertThat(nodes.ask(leader, "book A3 eve")).isEqualTo("booked");
+    }
+
+    @Test
+    void stateMachineRunsOnThreeProcesses() throws Exception {
+        String classPath = nodes.compile("classes", CLASS_PATH, source -> source, STATE_MACHINE);
+        String peers = "1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d"
+                .formatted(FreePorts.find(3).toArray());
+        for (int id = 1; id <= 3; id++) {
+            nodes.start(classPath, id, peers);
+        }
+        assertThat(nodes.ask(1, "book A1 ann")).isEqualTo("1");
+        assertThat(nodes.ask(2, "book A1 bob")).isEqualTo("io.zab.CommandRejectedException: A1 belongs to ann");
+        assertThat(nodes.ask(3, "list")).isEqualTo("{A1=ann}");
     }
 
     @Test
     void singleRecordOfTheEarlierTutorialSurvivesAnUpgradeOfZab() throws Exception {
         var untagged = SeatsProcesses.untaggedSeats();
-        String before = nodes.compile("before", BaselineRelease.exampleJar().toString(), untagged, TUTORIAL);
-        String after = nodes.compile("after", CLASS_PATH, untagged, TUTORIAL);
+        String before = nodes.compile("before", BaselineRelease.exampleJar().toString(), untagged, STATE_MACHINE);
+        String after = nodes.compile("after", CLASS_PATH, untagged, STATE_MACHINE);
         String peers = "1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d"
                 .formatted(FreePorts.find(3).toArray());
         for (int id = 1; id <= 3; id++) {

@@ -6,6 +6,7 @@ import java.io.*;
 import java.nio.file.Path;
 import java.time.Duration;
 
+/** A counter on voters that come from the builder, for {@link VisitsObserver}. */
 public class Visits implements TypedStateMachine<Long, Long> {
     private long total;
 

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Operates samples/replicated-state as its page describes. */
+/** Operates samples/replicated-state as its README describes. */
 final class CacheSample {
     private static final Pattern LEADING = Pattern.compile("node (\\d): leading in epoch (\\d+)");
 
@@ -34,7 +34,7 @@ final class CacheSample {
             cluster.type(survivor + " get colour");
             cluster.awaitOutput("node " + survivor + ": blue");
             cluster.type(survivor + " put brief value 0");
-            // Only the new leader's task removes it.
+            // Only the job removes it, which must run on a survivor.
             cluster.awaitOutput("node " + survivor + ": brief is now absent");
             cluster.type(survivor + " put shape round 3600");
             cluster.type(leader + " start");

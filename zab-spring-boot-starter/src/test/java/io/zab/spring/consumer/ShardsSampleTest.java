@@ -40,6 +40,14 @@ class ShardsSampleTest {
     }
 
     @Test
+    void coreAndTransportBringNoOtherModule() throws Exception {
+        assertThat(ConsumerProject.list(project.target("shards").resolve("dependency")))
+                .map(file -> file.getFileName().toString())
+                .isNotEmpty()
+                .allMatch(name -> name.matches("(zab-core|zab-transport-netty|netty|protobuf-java|slf4j|jspecify)-.*"));
+    }
+
+    @Test
     void threeProcessesAddUseAndRemoveAShard() throws Exception {
         run("-jar", jar, "shards.key");
         String peers = Contexts.peers(3);
