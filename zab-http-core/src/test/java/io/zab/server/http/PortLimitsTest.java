@@ -5,23 +5,35 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.embedded.internal.Key;
+import io.zab.server.access.ApiSecurity;
+import io.zab.server.access.HttpsCertificateTest;
 import io.zab.server.admin.HealthRoutes;
 import io.zab.server.http.RawClient.Reply;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,10 +50,18 @@ class PortLimitsTest {
 
     @BeforeEach
     void serve() throws IOException {
+        serve(null);
+    }
+
+    private void serve(Supplier<SSLContext> https) throws IOException {
         Duration never = Duration.ofHours(1);
-        server = HttpServer.at(
+        server = new HttpServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                new Bounds(CONNECTIONS, 1 << 20, never, never));
+                new Bounds(CONNECTIONS, 1 << 20, never, never),
+                https,
+                new PortThreads(),
+                Key::flag,
+                Runnable::run);
         Routes routes = new Routes() {
             @Override
             public CompletableFuture<Response> handle(Request request, Executor threads) {
@@ -180,6 +200,44 @@ class PortLimitsTest {
         answer.complete(Response.json(200, "done"));
         assertThat(clients.get(1).read().status()).isEqualTo(200);
         assertThat(clients.get(2).read().status()).isEqualTo(200);
+    }
+
+    @Test
+    void halfHandshakesCloseNoHttpsConnectionWithATokenOrAWaitingRequest(@TempDir Path directory) throws Exception {
+        HttpsCertificateTest.issue(directory, 100);
+        Path certificate = directory.resolve("api.pem");
+        try (ApiSecurity keys = new ApiSecurity(certificate, directory.resolve("api.key"), null)) {
+            server.close();
+            serve(keys.https());
+        }
+        RawClient member = connectWithTls(certificate);
+        member.ask("GET /a", TOKEN);
+        RawClient poll = connectWithTls(certificate).head("GET /poll?wait");
+        await("the poll waits", () -> waiting.get() == 1);
+
+        flood("\u0016\u0003\u0001\u0001\u0000half");
+
+        assertThat(connectWithTls(certificate).ask("GET /health/live").status()).isEqualTo(200);
+        assertClosed(clients.get(2));
+        assertThat(member.ask("GET /a", TOKEN).status()).isEqualTo(200);
+        answer.complete(Response.json(200, "done"));
+        assertThat(poll.read().status()).isEqualTo(200);
+    }
+
+    private RawClient connectWithTls(Path certificate) throws Exception {
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        try (InputStream in = Files.newInputStream(certificate)) {
+            trusted.setCertificateEntry(
+                    "api", CertificateFactory.getInstance("X.509").generateCertificate(in));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(trusted);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        clients.add(new RawClient(
+                tls.getSocketFactory().createSocket(), null, server.address().getPort()));
+        return clients.getLast();
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 public final class RawClient implements AutoCloseable {
     private static final int DEADLINE_MILLIS = 60_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final InputStream in;
 
     /** A response. Header names are case-insensitive. */
@@ -30,6 +30,12 @@ public final class RawClient implements AutoCloseable {
     }
 
     public RawClient(String source, int port) throws IOException {
+        this(new Socket(), source, port);
+    }
+
+    /** Connects the given socket, which may speak TLS. */
+    RawClient(Socket socket, String source, int port) throws IOException {
+        this.socket = socket;
         if (source != null) {
             socket.bind(new InetSocketAddress(source, 0));
         }
