@@ -17,6 +17,9 @@ class KotlinSampleTest {
             assertThat(project.target("kotlin").resolve("surefire-reports/example.orders.OrdersTest.txt"))
                     .content()
                     .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+            assertThat(project.target("kotlin").resolve("surefire-reports/example.orders.CartsTest.txt"))
+                    .content()
+                    .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
         } finally {
             project.unlinkRepository();
         }
