@@ -110,6 +110,12 @@ public final class RequestExceptions {
     public ZabException proposalFailed(
             Outcome outcome, Duration deadline, long sequence, PeerStatus then, @Nullable String stoppedBy) {
         if (outcome instanceof Outcome.NotApplied notApplied) {
+            if (notApplied.cause() == Outcome.Cause.FILES_LOST) {
+                return new StorageLowException(
+                        NOT_APPLIED
+                                + "the leader and a majority of the voters have lost files of their data directories, so no"
+                                + " disk would keep the write. Phase: not accepted. Write a backup before you restart any of them");
+            }
             if (notApplied.cause() == Outcome.Cause.TOO_LARGE) {
                 return tooLarge("exceeds the limit of the cluster that " + nodeLabel() + " has just joined");
             }
