@@ -21,6 +21,7 @@ final class CountingTransport implements Transport {
     private final Transport delegate;
     private final Map<Class<?>, AtomicLong> sent = new ConcurrentHashMap<>();
     private final Map<PeerId, AtomicLong> recordBytes = new ConcurrentHashMap<>();
+    private final AtomicLong pressingAcks = new AtomicLong();
     private final List<Runnable> kept = new ArrayList<>();
     private @Nullable Class<? extends Message> keeping;
 
@@ -32,6 +33,11 @@ final class CountingTransport implements Transport {
     long sent(Class<? extends Message> kind) {
         AtomicLong count = sent.get(kind);
         return count == null ? 0 : count.get();
+    }
+
+    /** The number of heartbeat replies that have reported a pressing write. */
+    long pressingAcks() {
+        return pressingAcks.get();
     }
 
     /** The total size of the batches sent to a peer. */
@@ -56,6 +62,9 @@ final class CountingTransport implements Transport {
             recordBytes
                     .computeIfAbsent(to, any -> new AtomicLong())
                     .addAndGet(records.batch().lengthBytes());
+        }
+        if (message instanceof Message.HeartbeatAck ack && ack.pressing()) {
+            pressingAcks.incrementAndGet();
         }
         sent.computeIfAbsent(message.getClass(), any -> new AtomicLong()).incrementAndGet();
         if (message.getClass() == keeping) {

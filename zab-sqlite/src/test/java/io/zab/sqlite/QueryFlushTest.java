@@ -148,8 +148,9 @@ class QueryFlushTest {
         assertThat(sum(PATIENT)).isEqualTo(updates);
     }
 
-    @Test
-    void nextReportWaitsForTheFlushOfALargeWalAndResetsIt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nextReportWaitsForTheFlushOfALargeWalAndResetsIt(boolean virtual) throws Exception {
         Reader report = begin(0);
         grow(70);
         report.close();
@@ -157,8 +158,7 @@ class QueryFlushTest {
         Call pages = syncs.next(PAGES);
 
         var next = new FutureTask<>(() -> sum(PATIENT));
-        Thread thread = new Thread(next);
-        thread.start();
+        Thread thread = (virtual ? Thread.ofVirtual() : Thread.ofPlatform()).start(next);
         await(() -> thread.getState() == Thread.State.TIMED_WAITING || next.isDone());
         update(1);
         assertThat(next).isNotDone();

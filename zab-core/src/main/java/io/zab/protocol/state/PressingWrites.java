@@ -7,9 +7,9 @@ import io.zab.protocol.WriteRequest;
 /**
  * Finds, in one pass over a peer's unfinished writes, whether a further wait for slow nodes could make one fail (rule L14).
  *
- * <p>A write is <em>pressing</em> once it has used half of its timeout, or while these writes hold half of the permits and its caller does
- * not wait for one. The other half leaves time for the leader to learn of it, and to commit the backlog. Reads hold permits too,
- * but do not count: they need no commit.
+ * <p>A write is <em>pressing</em> once it has used half of its timeout, or while these writes hold half of the permits and its
+ * caller does not wait for one. The other half leaves time for the leader to learn of it, and to commit the backlog. Reads hold
+ * permits too, but do not count, because they need no commit.
  */
 final class PressingWrites {
     /** Beside any import, a few writes use half of a shorter timeout. So it takes a batch of those. */
