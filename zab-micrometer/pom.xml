@@ -18,11 +18,10 @@
       <groupId>io.zab</groupId>
       <artifactId>zab-core</artifactId>
     </dependency>
-    <!-- The version is not managed in the parent, where it would override Spring Boot's in the starter's tests. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.oldest.version}</version>
+      <version>${micrometer.version}</version>
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
@@ -48,7 +47,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>${micrometer.oldest.version}</version>
+      <version>${micrometer.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The content of a health indicator, independent of the Spring Boot version. The status is an Actuator code. */
+/** The content of a health indicator. The status is an Actuator code. */
 record HealthReport(String status, Map<String, Object> details) {
     /** Returns the node's readiness, or OUT_OF_SERVICE if a conflict with another deployment keeps it from working. */
     static HealthReport readiness(Backend backend) {

@@ -6,10 +6,9 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Creates codecs that store values as JSON, with the application's own Jackson mapper. Inject this bean.
+ * Creates codecs that store values as JSON, with the application's {@code JsonMapper} bean. Inject this bean.
  *
- * <p>It uses the mapper bean of Jackson 3 if there is one, and otherwise that of Jackson 2. A codec stores a 32-bit
- * length and the JSON in UTF-8.
+ * <p>A codec stores a 32-bit length and the JSON in UTF-8. It also reads JSON that Jackson 2 wrote with its defaults.
  */
 public final class JsonCodecs {
     private final BeanFactory beans;

@@ -3,6 +3,7 @@ package io.zab.spring;
 import io.zab.ClusterAdmin;
 import io.zab.DataDirectoryException;
 import io.zab.Mount;
+import io.zab.Replicated;
 import io.zab.StateMachine;
 import io.zab.ZabException;
 import io.zab.ZabNode;
@@ -22,6 +23,8 @@ import io.zab.spring.internal.test.TestHint;
 import io.zab.spring.internal.transaction.RollbackOnInterrupt;
 import io.zab.transport.Transport;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -54,7 +57,7 @@ import org.springframework.transaction.TransactionExecutionListener;
  *
  * <p>With {@code zab.servers} it starts a client instead, and there is no {@code ZabNode} or {@code ClusterAdmin} bean.
  *
- * <p>The node gets every {@link Mount} bean of the context, and its {@link StateMachine} bean if there is one. A
+ * <p>The node gets every {@link Replicated} and {@link Mount} bean, and the {@link StateMachine} bean if there is one. A
  * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node. With
  * {@code zab.zookeeper.enabled=true}, the node also serves ZooKeeper clients, and there is a {@code ZkServer} bean.
  */
@@ -96,6 +99,7 @@ public final class ZabAutoConfiguration {
             ConfigurableEnvironment environment,
             NodeEventPublisher events,
             ObjectProvider<Mount<?, ?, ?>> mounts,
+            ObjectProvider<Replicated<?>> records,
             ObjectProvider<OptionalMount> optionalMount,
             ObjectProvider<StateMachine> stateMachine,
             ObjectProvider<Transport> transport,
@@ -117,7 +121,9 @@ public final class ZabAutoConfiguration {
             properties.zookeeper().requireHonoured(zookeeper != null);
         }
         ZabNodeBuilder builder = settings.builder().listener(events);
-        mounts.orderedStream().forEach(builder::mount);
+        Stream.concat(mounts.orderedStream(), records.orderedStream().map(Replicated::mount))
+                .distinct()
+                .forEach(builder::mount);
         stateMachine.ifAvailable(builder::stateMachine);
         if (zookeeper == null) {
             return TestHint.onFailure(environment, () -> start(settings));
@@ -145,7 +151,7 @@ public final class ZabAutoConfiguration {
             return TrainingRun.startClient(beans);
         }
         Values values = NodeOptions.values(properties, environment);
-        for (Class<?> type : List.of(Mount.class, StateMachine.class, Transport.class)) {
+        for (Class<?> type : List.of(Replicated.class, Mount.class, StateMachine.class, Transport.class)) {
             for (String name : beans.getBeanNamesForType(type)) {
                 values.report("The " + type.getSimpleName() + " bean \"" + name + "\" needs a node, but " + Key.SERVERS
                         + " starts a client. Remove the bean, or run an observer");
@@ -211,8 +217,8 @@ public final class ZabAutoConfiguration {
     @ConditionalOnClass(LockRegistry.class)
     static class SpringIntegration {
         @Bean
-        @ConditionalOnMissingBean
-        LockRegistry zabLockRegistry(Coordination coordination) {
+        @ConditionalOnMissingBean(LockRegistry.class) // Whatever its type of lock.
+        LockRegistry<Lock> zabLockRegistry(Coordination coordination) {
             return new ZabLockRegistry(coordination);
         }
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Gives Spring Integration the recipes' locks. It keeps no state, because all views of a name share ownership. */
-final class ZabLockRegistry implements LockRegistry {
+final class ZabLockRegistry implements LockRegistry<Lock> {
     private final Coordination coordination;
 
     ZabLockRegistry(Coordination coordination) {

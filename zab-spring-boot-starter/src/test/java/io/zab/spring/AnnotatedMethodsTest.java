@@ -6,7 +6,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -43,6 +42,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs {@link ZabScheduled} and {@link ZabListener} methods. */
 @Tag("integration")
@@ -396,7 +396,7 @@ class AnnotatedMethodsTest {
     }
 
     private ApplicationContextRunner application() {
-        return Contexts.standalone(directory).withBean(ObjectMapper.class, () -> new ObjectMapper());
+        return Contexts.standalone(directory).withBean(JsonMapper.class, () -> new JsonMapper());
     }
 
     private static void offer(ApplicationContext context) throws Exception {

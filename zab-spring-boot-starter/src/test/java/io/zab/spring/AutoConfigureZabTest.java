@@ -20,9 +20,6 @@ import org.springframework.test.context.TestContextManager;
 /** Loads the contexts of the nested classes as Spring's test framework does, through its cache. */
 @Tag("integration")
 class AutoConfigureZabTest {
-    /** The module has the health types of both Spring Boot versions, whose beans have the same names. */
-    private static final String NO_HEALTH = "management.health.zab.enabled=false";
-
     @Configuration
     static class Empty {}
 
@@ -30,16 +27,17 @@ class AutoConfigureZabTest {
     @ImportAutoConfiguration(ZabAutoConfiguration.class)
     static class WithZab {}
 
-    @SpringBootTest(classes = Empty.class, properties = NO_HEALTH)
+    @SpringBootTest(classes = Empty.class)
     @AutoConfigureZab
     static class Plain {}
 
     static class Inheriting extends Plain {}
 
+    static class Sibling extends Plain {}
+
     @SpringBootTest(
             classes = Empty.class,
             properties = {
-                NO_HEALTH,
                 "zab.enabled=false",
                 "zab.id=${POD_INDEX}",
                 "zab.peers[0]=${FIRST}",
@@ -63,10 +61,10 @@ class AutoConfigureZabTest {
 
     @SpringBootTest(
             classes = WithZab.class,
-            properties = {NO_HEALTH, "zab.standalone=true", "zab.zookeeper.enabled=true"})
+            properties = {"zab.standalone=true", "zab.zookeeper.enabled=true"})
     static class Laptop {}
 
-    @SpringBootTest(classes = WithZab.class, properties = NO_HEALTH)
+    @SpringBootTest(classes = WithZab.class)
     static class Unconfigured {}
 
     @Test
@@ -80,7 +78,7 @@ class AutoConfigureZabTest {
 
     @Test
     void eachCachedContextHasItsOwnNodeAndDeletesItsDirectory() {
-        List<TestContext> tests = List.of(load(Plain.class), load(Production.class), load(Laptop.class));
+        List<TestContext> tests = List.of(load(Inheriting.class), load(Production.class), load(Laptop.class));
         List<Path> directories = tests.stream()
                 .map(test ->
                         Path.of(test.getApplicationContext().getEnvironment().getProperty("zab.data-dir")))
@@ -90,7 +88,7 @@ class AutoConfigureZabTest {
                     .map(test -> zab(test).node().admin().clusterId())
                     .doesNotContainNull()
                     .doesNotHaveDuplicates();
-            assertThat(zab(load(Inheriting.class))).isSameAs(zab(tests.get(0)));
+            assertThat(zab(load(Sibling.class))).isSameAs(zab(tests.get(0)));
             assertThat(tests.get(0).getApplicationContext().getBeansOfType(ZkServer.class))
                     .isEmpty();
             assertThat(tests.subList(1, 3))

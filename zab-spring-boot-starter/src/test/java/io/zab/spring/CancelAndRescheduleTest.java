@@ -5,7 +5,6 @@ import static io.zab.spring.Contexts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.embedded.TestServer;
@@ -40,6 +39,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Cancels and reschedules with {@link ZabTemplate}, inside and outside transactions. */
 @Tag("integration")
@@ -267,7 +267,7 @@ class CancelAndRescheduleTest {
     }
 
     private void run(ApplicationContextRunner application, Executable test) {
-        application.withBean(ObjectMapper.class, () -> new ObjectMapper()).run(context -> {
+        application.withBean(JsonMapper.class, () -> new JsonMapper()).run(context -> {
             template = context.getBean(ZabTemplate.class);
             buffer = context.getBean(SendBuffer.class);
             queue = context.getBean(Zab.class).queue("reminders", Codec.strings(), QueueOptions.inherited());

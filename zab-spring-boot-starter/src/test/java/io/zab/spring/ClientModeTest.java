@@ -3,7 +3,6 @@ package io.zab.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -33,8 +32,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -42,6 +41,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.transaction.PseudoTransactionManager;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("integration")
 @Timeout(180)
@@ -78,7 +78,7 @@ class ClientModeTest {
         try (TestServer server = TestServer.start()) {
             clientOf(server)
                     .withPropertyValues("zab.recipes.lease=10m", "spring.lifecycle.timeout-per-shutdown-phase=10m")
-                    .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                    .withBean(JsonMapper.class, () -> new JsonMapper())
                     .withBean(IdleService.class)
                     .run(context -> {
                         Zab zab = context.getBean(Zab.class);
@@ -95,7 +95,7 @@ class ClientModeTest {
         try (TestServer server = TestServer.start()) {
             clientOf(server)
                     .withPropertyValues("zab.startup-timeout=0s")
-                    .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                    .withBean(JsonMapper.class, () -> new JsonMapper())
                     .withBean(Service.class)
                     .run(context -> {
                         assertThat(context).doesNotHaveBean(ZabNode.class).doesNotHaveBean(ClusterAdmin.class);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -53,6 +52,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A transaction either rolls back, or has its messages stored once and in order. */
 @Tag("integration")
@@ -94,7 +94,7 @@ class CommittedMessagesTest {
 
     @Test
     void timedSendRollsBackAtOnceWhileItsVersionIsHeld() throws Exception {
-        var application = Contexts.heldAt("0.2.0", directory).withBean(ObjectMapper.class, () -> new ObjectMapper());
+        var application = Contexts.heldAt("0.2.0", directory).withBean(JsonMapper.class, () -> new JsonMapper());
         OfferOptions timed = OfferOptions.defaults().deliverAt(Instant.EPOCH);
 
         run(
@@ -436,13 +436,13 @@ class CommittedMessagesTest {
     private ApplicationContextRunner application(String... properties) {
         return Contexts.standalone(directory)
                 .withPropertyValues(properties)
-                .withBean(ObjectMapper.class, () -> new ObjectMapper());
+                .withBean(JsonMapper.class, () -> new JsonMapper());
     }
 
     private ApplicationContextRunner member(InMemoryNetwork network, int id) {
         return Contexts.node(id, "1=a:1,2=b:1", directory)
                 .withPropertyValues("zab.propose-timeout=5s")
                 .withBean(Transport.class, () -> network.transport(id))
-                .withBean(ObjectMapper.class, () -> new ObjectMapper());
+                .withBean(JsonMapper.class, () -> new JsonMapper());
     }
 }

@@ -13,7 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Application contexts with real nodes, and waits for them. */
@@ -24,9 +23,6 @@ public final class Contexts {
 
     static ApplicationContextRunner unconfigured() {
         return new ApplicationContextRunner()
-                // The module compiles against the health types of both versions, but these tests run on Spring Boot
-                // 3.5.
-                .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
                 .withConfiguration(AutoConfigurations.of(
                         ZabAutoConfiguration.class, ShedLockAutoConfiguration.class, SslAutoConfiguration.class));
     }

@@ -3,7 +3,6 @@ package io.zab.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.Codec;
 import io.zab.embedded.TestServer;
 import io.zab.recipes.Coordination;
@@ -23,6 +22,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("integration")
 @Timeout(180)
@@ -30,7 +30,7 @@ class DistantClientTest {
     private static final int MESSAGES = 100;
 
     private static ApplicationContextRunner clientOf(TestServer server) {
-        return Contexts.client(server, "shop").withBean(ObjectMapper.class, () -> new ObjectMapper());
+        return Contexts.client(server, "shop").withBean(JsonMapper.class, () -> new JsonMapper());
     }
 
     private static SlowLink linkTo(TestServer server) throws IOException {

@@ -3,7 +3,6 @@ package io.zab.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.Codec;
 import io.zab.recipes.queue.Delivery;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("integration")
 class InvalidMethodsTest {
@@ -191,7 +191,7 @@ class InvalidMethodsTest {
     @MethodSource("mistakes")
     void mistakeFailsTheStartAndNamesTheBeanAndTheMethod(Class<?> type, String problem, @TempDir Path directory) {
         Contexts.standalone(directory)
-                .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                .withBean(JsonMapper.class, () -> new JsonMapper())
                 .withUserConfiguration(type)
                 .run(context -> assertThat(context)
                         .getFailure()

@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.PayloadTooLargeException;
@@ -22,10 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.core.ParameterizedTypeReference;
+import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
 class JsonCodecsTest {
@@ -45,39 +42,34 @@ class JsonCodecsTest {
 
     private static final Order ORDER = new Order(new UUID(1, 2), Instant.EPOCH, new Box(3), List.of());
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void codecUsesTheSettingsOfTheApplicationsMapper(int jackson) throws IOException {
-        byte[] bytes = codecs(jackson).of(Order.class).encode(ORDER);
+    @Test
+    void codecUsesTheSettingsOfTheApplicationsMapper() throws IOException {
+        byte[] bytes = codecs().of(Order.class).encode(ORDER);
 
         assertThat(Codec.strings().decode(bytes)).contains("\"order_id\"");
-        assertThat(codecs(2).of(Order.class).decode(bytes)).isEqualTo(ORDER);
-        assertThat(codecs(3).of(Order.class).decode(bytes)).isEqualTo(ORDER);
-        assertThat(codecs(jackson).of(OldOrder.class).decode(bytes).orderId()).isEqualTo(ORDER.orderId());
+        assertThat(codecs().of(Order.class).decode(bytes)).isEqualTo(ORDER);
+        assertThat(codecs().of(OldOrder.class).decode(bytes).orderId()).isEqualTo(ORDER.orderId());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void mountAcceptsTheCodecAtALaterVersion(int jackson) {
-        Codec<String> codec = codecs(jackson).of(String.class);
+    @Test
+    void mountAcceptsTheCodecAtALaterVersion() {
+        Codec<String> codec = codecs().of(String.class);
 
         assertThat(Mount.of(1, "sender", 2, codec, new SendFromApplyTest.Sender())
                         .version())
                 .isEqualTo(2);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void genericTypeKeepsItsElements(int jackson) throws IOException {
-        Codec<List<Shape>> codec = codecs(jackson).of(new ParameterizedTypeReference<>() {});
+    @Test
+    void genericTypeKeepsItsElements() throws IOException {
+        Codec<List<Shape>> codec = codecs().of(new ParameterizedTypeReference<>() {});
 
         assertThat(codec.decode(codec.encode(List.of(new Box(1))))).containsExactly(new Box(1));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void encodingStopsAtTheLimit(int jackson) throws IOException {
-        Codec<List<Shape>> codec = codecs(jackson).of(new ParameterizedTypeReference<>() {});
+    @Test
+    void encodingStopsAtTheLimit() throws IOException {
+        Codec<List<Shape>> codec = codecs().of(new ParameterizedTypeReference<>() {});
         List<Shape> small = List.of(new Box(1));
         byte[] bytes = codec.encode(small);
 
@@ -86,48 +78,34 @@ class JsonCodecsTest {
                 .isInstanceOf(PayloadTooLargeException.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void otherBytesFailWithAnIoException(int jackson) {
-        Codec<Order> codec = codecs(jackson).of(Order.class);
+    @Test
+    void otherBytesFailWithAnIoException() {
+        Codec<Order> codec = codecs().of(Order.class);
 
         for (String json : List.of("", "null", "{", "[1]")) {
             assertThatIOException().isThrownBy(() -> codec.decode(Codec.bytes().encode(json.getBytes(UTF_8))));
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void unreadableTypeIsRefusedWithThePathOfItsField(int jackson) {
+    @Test
+    void unreadableTypeIsRefusedWithThePathOfItsField() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codecs(jackson).of(Plan.class))
+                .isThrownBy(() -> codecs().of(Plan.class))
                 .withMessageContaining("java.lang.Runnable of Plan.tasks[].action");
-        assertThatIllegalArgumentException().isThrownBy(() -> codecs(jackson).of(Runnable.class));
+        assertThatIllegalArgumentException().isThrownBy(() -> codecs().of(Runnable.class));
     }
 
     @Test
-    void typeWhoseJacksonModuleIsMissingIsRefused() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> codecs(new ObjectMapper()).of(Order.class))
-                .withMessageContaining("java.time.Instant of Order.placed");
-    }
-
-    @Test
-    void missingMapperNamesTheDependency() {
+    void mapperOfJackson2IsRefusedWithTheDependencyToAdd() {
         assertThatIllegalStateException()
-                .isThrownBy(() -> codecs("no mapper").of(Order.class))
+                .isThrownBy(() -> codecs(new ObjectMapper()).of(Order.class))
                 .withMessageContaining("spring-boot-starter-json");
     }
 
-    private static JsonCodecs codecs(int jackson) {
-        return jackson == 2
-                ? codecs(new ObjectMapper()
-                        .findAndRegisterModules()
-                        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                        .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE))
-                : codecs(JsonMapper.builder()
-                        .propertyNamingStrategy(tools.jackson.databind.PropertyNamingStrategies.SNAKE_CASE)
-                        .build());
+    private static JsonCodecs codecs() {
+        return codecs(JsonMapper.builder()
+                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                .build());
     }
 
     private static JsonCodecs codecs(Object mapper) {

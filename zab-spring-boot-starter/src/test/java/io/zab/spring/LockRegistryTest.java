@@ -24,7 +24,7 @@ class LockRegistryTest {
     @Test
     void keyNamesAReentrantLockOfTheRecipes() {
         singleNode(directory).run(context -> {
-            LockRegistry registry = context.getBean(LockRegistry.class);
+            LockRegistry<?> registry = context.getBean(LockRegistry.class);
             UUID key = UUID.randomUUID();
             FencedLock same = context.getBean(Coordination.class).lock(key.toString());
 

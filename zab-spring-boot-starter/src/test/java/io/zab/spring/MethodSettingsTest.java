@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
@@ -43,6 +42,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.task.TaskDecorator;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Applies Spring's expressions, observations, decorators, threads and shutdown timeout to jobs and listeners. */
 @Tag("integration")
@@ -179,7 +179,10 @@ class MethodSettingsTest {
     void callsAreObservedAndTheJobPublishesItsLastSuccess() {
         MeterRegistry meters = new SimpleMeterRegistry();
         ObservationRegistry observations = ObservationRegistry.create();
-        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        observations
+                .observationConfig()
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
         both(() -> events.add(observations.getCurrentObservation() != null))
                 .withBean(ObservationRegistry.class, () -> observations)
                 .run(context -> {
@@ -386,7 +389,10 @@ class MethodSettingsTest {
     void queueHasTheSameTagInAllMeters() {
         MeterRegistry meters = new SimpleMeterRegistry();
         ObservationRegistry observations = ObservationRegistry.create();
-        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        observations
+                .observationConfig()
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
         Work failing = () -> {
             throw new Exception("Thrown by the test");
         };
@@ -490,6 +496,6 @@ class MethodSettingsTest {
     }
 
     private ApplicationContextRunner application() {
-        return Contexts.standalone(directory).withBean(ObjectMapper.class, () -> new ObjectMapper());
+        return Contexts.standalone(directory).withBean(JsonMapper.class, () -> new JsonMapper());
     }
 }

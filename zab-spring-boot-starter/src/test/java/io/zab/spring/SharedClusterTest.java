@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.zab.embedded.Zab;
 import io.zab.micrometer.RecipeMetrics;
@@ -30,14 +29,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
@@ -78,7 +78,7 @@ class SharedClusterTest {
     private ApplicationContextRunner service(String... properties) {
         return Contexts.standalone(directory)
                 .withPropertyValues(properties)
-                .withBean(ObjectMapper.class)
+                .withBean(JsonMapper.class)
                 .withBean(Service.class, events);
     }
 

@@ -3,7 +3,6 @@ package io.zab.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
 import io.zab.transport.netty.Tls;
@@ -25,6 +24,7 @@ import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Starts nodes from the settings in the manual. It moves their addresses and files to this machine, and gives each voter
@@ -69,7 +69,7 @@ class StartedSettingsTest {
     void springPagesStandaloneNodeServesWithTheQueueBounds() throws Exception {
         application(block(SPRING, "standalone:"))
                 .withPropertyValues("zab.data-dir=" + directory)
-                .withBean(ObjectMapper.class)
+                .withBean(JsonMapper.class)
                 .withPropertyValues(
                         block("develop/spring-messages.md", "zab.queues.").split("\n"))
                 .run(context -> {

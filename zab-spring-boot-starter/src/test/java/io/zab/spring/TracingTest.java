@@ -8,7 +8,6 @@ import brave.Span.Kind;
 import brave.handler.MutableSpan;
 import brave.handler.SpanHandler;
 import brave.propagation.TraceContext;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -43,11 +42,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
-import org.springframework.boot.actuate.autoconfigure.observation.ObservationAutoConfiguration;
-import org.springframework.boot.actuate.autoconfigure.tracing.BraveAutoConfiguration;
-import org.springframework.boot.actuate.autoconfigure.tracing.MicrometerTracingAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
+import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.brave.autoconfigure.BraveAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -60,6 +59,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Follows traces from {@link ZabTemplate} to {@link ZabListener} methods, with Spring Boot's Brave tracer. */
 @Tag("integration")
@@ -338,8 +338,7 @@ class TracingTest {
     @Test
     void nothingIsStoredWithoutATracer() {
         Contexts.standalone(directory)
-                .withClassLoader(
-                        new FilteredClassLoader("org.springframework.boot.health", "io.micrometer.tracing", "brave"))
+                .withClassLoader(new FilteredClassLoader("io.micrometer.tracing", "brave"))
                 .withConfiguration(AutoConfigurations.of(ObservationAutoConfiguration.class))
                 .withBean(ObservationHandler.class, () -> observed -> true)
                 .run(context -> {
@@ -405,7 +404,7 @@ class TracingTest {
                         "management.tracing.sampling.probability=1.0",
                         "management.tracing.baggage.remote-fields=customer",
                         "management.tracing.baggage.correlation.fields=customer")
-                .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                .withBean(JsonMapper.class, () -> new JsonMapper())
                 .withBean(SpanHandler.class, () -> new SpanHandler() {
                     @Override
                     public boolean end(TraceContext context, MutableSpan span, Cause cause) {

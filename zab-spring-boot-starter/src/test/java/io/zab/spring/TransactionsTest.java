@@ -4,7 +4,6 @@ import static io.zab.spring.Contexts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.Codec;
 import io.zab.embedded.Zab;
 import io.zab.recipes.LimitExceededException;
@@ -38,6 +37,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Uses jobs, listeners and {@link ZabTemplate} in the transactions of a database. */
 @Tag("integration")
@@ -323,7 +323,7 @@ class TransactionsTest {
 
     private ApplicationContextRunner application() {
         return Contexts.standalone(directory)
-                .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                .withBean(JsonMapper.class, () -> new JsonMapper())
                 .withBean(DataSourceTransactionManager.class, () -> manager);
     }
 }

@@ -63,7 +63,7 @@ class ZookeeperTest {
         });
         // This start would fail if the first one had activated the mount.
         standalone(directory)
-                .withClassLoader(new FilteredClassLoader("org.springframework.boot.health", "io.zab.zookeeper"))
+                .withClassLoader(new FilteredClassLoader("io.zab.zookeeper"))
                 .withPropertyValues("zab.zookeeper.enabled=false", "zab.zookeeper.bind-port=0")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(OptionalMount.class));
 
@@ -123,7 +123,7 @@ class ZookeeperTest {
     @Test
     void missingJarIsNamed() {
         assertThat(failureOf(standalone(directory)
-                        .withClassLoader(new FilteredClassLoader("org.springframework.boot.health", "io.zab.zookeeper"))
+                        .withClassLoader(new FilteredClassLoader("io.zab.zookeeper"))
                         .withPropertyValues(ENABLED)))
                 .contains("Add the dependency io.zab:zab-zookeeper");
         assertThat(directory).isEmptyDirectory();

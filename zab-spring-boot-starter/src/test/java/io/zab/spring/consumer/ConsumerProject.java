@@ -27,8 +27,7 @@ final class ConsumerProject {
             "zab-spring-boot-starter");
 
     /** The version of Spring Modulith for each of the {@link #bootVersions}. */
-    private static final List<String> MODULITH_PROPERTIES =
-            List.of("modulith.version", "modulith-2.version", "modulith.newest.version");
+    private static final List<String> MODULITH_PROPERTIES = List.of("modulith.oldest.version", "modulith.version");
 
     private static final Path MODULE = Path.of("").toAbsolutePath();
     private static final Path ROOT = MODULE.getParent();
@@ -69,11 +68,9 @@ final class ConsumerProject {
     }
 
     static List<String> bootVersions() throws XPathExpressionException {
-        Path pom = MODULE.resolve("pom.xml");
         return List.of(
-                read(ROOT.resolve("pom.xml"), "spring-boot.version"),
-                read(pom, "spring-boot-4.version"),
-                read(pom, "spring-boot.newest.version"));
+                read(MODULE.resolve("pom.xml"), "spring-boot.oldest.version"),
+                read(ROOT.resolve("pom.xml"), "spring-boot.version"));
     }
 
     /** Returns an installed file. The suffix is {@code .pom} or {@code -sources.jar}, for example. */
@@ -234,8 +231,7 @@ final class ConsumerProject {
     }
 
     private String copyApplication(String name, String boot) throws Exception {
-        String shedLock =
-                read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "shedlock.version" : "shedlock-7.version");
+        String shedLock = read(MODULE.resolve("pom.xml"), "shedlock.version");
         String modulith = read(
                 MODULE.resolve("pom.xml"),
                 MODULITH_PROPERTIES.get(bootVersions().indexOf(boot)));

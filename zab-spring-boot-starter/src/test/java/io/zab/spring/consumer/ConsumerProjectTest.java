@@ -109,14 +109,11 @@ class ConsumerProjectTest {
     }
 
     @Test
-    void cacheRunsItsTestsNeedsOnlyTheCoreAndSurvivesItsLeadersDeath() throws Exception {
+    void cacheRunsItsTestsAndSurvivesItsLeadersDeath() throws Exception {
         Path target = project.target("replicated-state");
         assertThat(target.resolve("surefire-reports/example.cache.CacheTest.txt"))
                 .content()
                 .contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0");
-        assertThat(ConsumerProject.list(target.resolve("dependency")))
-                .map(jar -> jar.getFileName().toString())
-                .allMatch(jar -> jar.matches("(zab-core|zab-transport-netty|netty|protobuf-java|slf4j|jspecify)-.*"));
 
         CacheSample.assertSurvivesItsLeadersDeath(target.resolve("cache.jar"), directory);
     }
@@ -172,7 +169,7 @@ class ConsumerProjectTest {
     void dependencyAndFourPropertiesAreEnough(String boot) throws Exception {
         assertThat(entries(jar("minimal", boot)))
                 .contains("BOOT-INF/lib/spring-boot-" + boot + ".jar")
-                .anyMatch(name -> name.contains("/netty-common-" + (boot.startsWith("3.") ? "4.1." : "4.2.")))
+                .anyMatch(name -> name.contains("/netty-common-4.2."))
                 .noneMatch(
                         name -> name.matches(
                                 ".*/(junit|assertj|micrometer-core|jackson|shedlock|zab-zookeeper|spring-(integration|test|boot-health|boot-actuator)).*"));

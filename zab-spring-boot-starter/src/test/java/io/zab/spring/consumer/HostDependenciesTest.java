@@ -57,11 +57,11 @@ class HostDependenciesTest {
                 "framework",
                 dependency("io.netty", "netty-all", read(PARENT, "netty.version"))
                         + dependency("org.apache.zookeeper", "zookeeper", read(PARENT, "zookeeper.version"))
-                        + dependency("io.micrometer", "micrometer-core", read(PARENT, "micrometer.oldest.version"))
+                        + dependency("io.micrometer", "micrometer-core", read(PARENT, "micrometer.version"))
                         + dependency(
                                 "org.springframework.boot",
                                 "spring-boot-health",
-                                ConsumerProject.bootVersions().get(1)));
+                                ConsumerProject.bootVersions().getLast()));
         // The framework's dependencies are then no nearer than those that the starter brings through the transport.
         addModule("adapter", dependency("example", "framework", "1"));
         addModule("host", dependency("example", "adapter", "1"));
@@ -102,7 +102,7 @@ class HostDependenciesTest {
                 + coordinates(
                         "org.springframework.boot",
                         "spring-boot-dependencies",
-                        ConsumerProject.bootVersions().get(1))
+                        ConsumerProject.bootVersions().getLast())
                 + "<type>pom</type><scope>import</scope></dependency></dependencies></dependencyManagement>";
         modules.append("<module>").append(name).append("</module>");
         writePom(

@@ -1,6 +1,5 @@
 package io.zab.spring.consumer;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Hold;
 import io.zab.recipes.job.JobRun;
@@ -25,6 +24,7 @@ import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfigurati
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The code of both services in {@link StatelessServicesTest}, so they use the same names. */
 @ImportAutoConfiguration({
@@ -44,8 +44,8 @@ class ReplicaApplication {
     }
 
     @Bean
-    ObjectMapper mapper() {
-        return new ObjectMapper();
+    JsonMapper mapper() {
+        return new JsonMapper();
     }
 
     static class Tasks {

@@ -3,8 +3,6 @@ package io.zab.spring.consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.zab.spring.Contexts;
 import io.zab.spring.consumer.JournalEntry.Kind;
 import io.zab.testkit.transport.FreePorts;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Three installed servers carry two Spring services with two replicas each. A failure keeps the processes' logs. */
 @Tag("long")
@@ -60,7 +60,7 @@ class StatelessServicesTest {
     private final Map<Integer, ChildProcess> servers = new TreeMap<>();
     private final Map<String, List<ChildProcess>> replicas = new TreeMap<>();
     private final List<JournalEntry> journal = new ArrayList<>();
-    private final ObjectMapper json = new ObjectMapper();
+    private final JsonMapper json = new JsonMapper();
     private int journalBytes;
     private Path script;
 

@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -17,7 +18,6 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
-import org.springframework.lang.Nullable;
 
 /**
  * Serves the console's lists, and its actions if the application allows that.
@@ -137,8 +137,7 @@ public final class ConsoleEndpoint {
         return Purge.of(kind, Objects.toString(name, ""), Objects.toString(prefix, ""));
     }
 
-    @Nullable
-    private String denial(String secret) {
+    private @Nullable String denial(String secret) {
         if (options.access != Access.UNRESTRICTED
                 || options.secret == null
                 || options.secret.length() < SECRET_CHARS_MIN) {

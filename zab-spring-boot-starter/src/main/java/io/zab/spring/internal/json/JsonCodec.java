@@ -6,11 +6,24 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.lang.reflect.Type;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.deser.std.ContainerDeserializerBase;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Frames a JSON document, so that it can be one of several values in a stream. */
-abstract class JsonCodec<T> implements Codec<T> {
+/** Stores a JSON document with its length, so that it can be one of several values in a stream. */
+final class JsonCodec<T> implements Codec<T> {
     private static final class Document extends ByteArrayOutputStream {
         private final int bytesMax;
         private boolean overflowed;
@@ -34,9 +47,32 @@ abstract class JsonCodec<T> implements Codec<T> {
         }
     }
 
-    abstract void writeJson(T value, OutputStream out) throws IOException;
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+    private final ObjectReader lenientReader;
 
-    abstract @Nullable T fromJson(byte[] json) throws IOException;
+    private JsonCodec(JsonMapper mapper, JavaType type) {
+        JsonMapper lenient = StoredForms.addTo(mapper);
+        this.writer = lenient.writerFor(type);
+        this.reader = mapper.readerFor(type);
+        this.lenientReader = lenient.readerFor(type);
+    }
+
+    /** Returns a codec for the type, which must be that of {@code T}, or null if the application has no mapper. */
+    static <T> @Nullable Codec<T> create(BeanFactory beans, Type type) {
+        JsonMapper mapper = beans.getBeanProvider(JsonMapper.class).getIfAvailable();
+        if (mapper == null) {
+            return null;
+        }
+        JavaType root = mapper.constructType(type);
+        try {
+            ValueDeserializer<?> deserializer = mapper._deserializationContext().findRootValueDeserializer(root);
+            requireReadable(deserializer, false, root.getRawClass().getSimpleName(), new HashSet<>());
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("Jackson cannot read " + type.getTypeName() + ": " + e.getMessage(), e);
+        }
+        return new JsonCodec<>(mapper, root);
+    }
 
     /** Declared, so that a mount accepts this codec at any version. */
     @Override
@@ -45,28 +81,28 @@ abstract class JsonCodec<T> implements Codec<T> {
     }
 
     @Override
-    public final void write(T value, DataOutput out) throws IOException {
+    public void write(T value, DataOutput out) throws IOException {
         Codec.bytes().write(toJson(value, Integer.MAX_VALUE), out);
     }
 
     @Override
-    public final byte[] encode(T value, int bytesMax) throws IOException {
+    public byte[] encode(T value, int bytesMax) throws IOException {
         return Codec.bytes().encode(toJson(value, bytesMax));
     }
 
     private byte[] toJson(T value, int bytesMax) throws IOException {
         Document json = new Document(bytesMax);
         try {
-            writeJson(value, json);
-        } catch (IOException | RuntimeException e) {
+            writer.writeValue(json, value);
+        } catch (JacksonException e) {
             json.requireWithinLimit(); // Jackson wraps that exception.
-            throw e;
+            throw new IOException(e.getMessage(), e);
         }
         return json.toByteArray();
     }
 
     @Override
-    public final T read(DataInput in) throws IOException {
+    public T read(DataInput in) throws IOException {
         T value = fromJson(Codec.bytes().read(in));
         if (value == null) {
             throw new IOException("The JSON document is null. Store a value instead");
@@ -74,7 +110,47 @@ abstract class JsonCodec<T> implements Codec<T> {
         return value;
     }
 
-    static IllegalArgumentException unreadable(String path, Class<?> type) {
+    private @Nullable T fromJson(byte[] json) throws IOException {
+        try {
+            return lenientReader.readValue(json);
+        } catch (JacksonException _) {
+            // A final field may hold what Jackson can only write. The application's mapper skips it.
+            try {
+                return reader.readValue(json);
+            } catch (JacksonException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+    }
+
+    /** Finds the types that Jackson would write, and reject only when it reads them. */
+    private static void requireReadable(
+            @Nullable ValueDeserializer<?> deserializer, boolean mayHaveTypeId, String path, Set<Object> seen) {
+        if (deserializer instanceof UnsupportedTypeDeserializer
+                || (deserializer instanceof AbstractDeserializer
+                        && !mayHaveTypeId
+                        && deserializer.getObjectIdReader(null) == null)) {
+            throw unreadable(path, deserializer.handledType());
+        }
+        if (deserializer instanceof ContainerDeserializerBase<?> container) {
+            requireReadable(container.getContentDeserializer(), true, path + "[]", seen);
+        } else if (deserializer instanceof BeanDeserializerBase bean && seen.add(bean.getValueType())) {
+            if (!mayHaveTypeId && !bean.getValueInstantiator().canInstantiate()) {
+                throw unreadable(path, bean.handledType());
+            }
+            bean.properties().forEachRemaining(each -> {
+                if (!each.isIgnorable() && each.getInjectableValueId() == null) {
+                    requireReadable(
+                            each.getValueDeserializer(),
+                            each.hasValueTypeDeserializer(),
+                            path + "." + each.getName(),
+                            seen);
+                }
+            });
+        }
+    }
+
+    private static IllegalArgumentException unreadable(String path, Class<?> type) {
         return new IllegalArgumentException("Jackson cannot create the " + type.getName() + " of " + path
                 + ". Use a concrete type, or add @JsonTypeInfo, a creator or a Jackson module for it");
     }

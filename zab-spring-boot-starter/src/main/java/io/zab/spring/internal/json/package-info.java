@@ -1,4 +1,4 @@
-/** JSON codecs on Jackson 2 and Jackson 3. */
+/** The JSON codec on Jackson. */
 @NullMarked
 package io.zab.spring.internal.json;
 

@@ -16,10 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
@@ -42,14 +39,11 @@ final class MethodCalls {
         virtual = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false);
         loader = context.getClassLoader();
         observations = context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
-        ObjectProvider<TaskDecorator> beans = context.getBeanProvider(TaskDecorator.class);
-        // Spring Boot 3 gives its scheduler only a unique decorator, and Spring Boot 4 all of them.
-        Stream<TaskDecorator> found = SpringBootVersion.getVersion().startsWith("3.")
-                ? Stream.ofNullable(beans.getIfUnique())
-                : beans.orderedStream();
         boolean required = flag(context, Key.TASKS_REQUIRE_DECORATORS, true);
-        decorators =
-                found.map(each -> required ? each : new OptionalDecorator(each)).toList();
+        decorators = context.getBeanProvider(TaskDecorator.class)
+                .orderedStream()
+                .map(each -> required ? each : new OptionalDecorator(each))
+                .toList();
     }
 
     static boolean flag(ApplicationContext context, Key key, boolean unset) {

@@ -10,9 +10,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class ReportController {
     private final Coordination zab;
-    private final LockRegistry locks;
+    private final LockRegistry<?> locks;
 
-    ReportController(Coordination zab, LockRegistry locks) {
+    ReportController(Coordination zab, LockRegistry<?> locks) {
         this.zab = zab;
         this.locks = locks;
     }
