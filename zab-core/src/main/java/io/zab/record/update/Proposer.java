@@ -1,5 +1,6 @@
 package io.zab.record.update;
 
+import io.zab.NotAppliedException;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Chain;
 import io.zab.record.state.Patch;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * without writes needs no command: a read barrier confirms it.
  *
  * <p><b>Invariants:</b> a caller learns an outcome only once the log or a barrier has confirmed what its run read. A function
- * runs again only if the writes of its last run can never be applied.
+ * runs again only if the writes of its last run, and those of all later updates, can never be applied.
  */
 public final class Proposer<S> {
     /** The result of {@link #advance} if only an update, an outcome or a new state can give it work. */
@@ -35,6 +36,10 @@ public final class Proposer<S> {
 
     /** A batch takes no further function after this time, so that slow ones do not hold back the answers before them. */
     private static final long BATCH_NANOS = 20 * MILLISECOND;
+
+    private static final String UNCONFIRMED =
+            "Not applied: the update changed nothing, but this node could not confirm what"
+                    + " it read, and later updates may have been applied. Retrying is safe";
 
     private final RecordSchema<S> schema;
     private final Driver<S> driver;
@@ -62,7 +67,10 @@ public final class Proposer<S> {
     /** Set while no new command can build on those in flight. */
     private boolean draining;
 
-    /** Set from a loss to the next win. The node then has one command in flight at a time. */
+    /**
+     * Set from a loss until the node wins or has nothing to send. It then has one command in flight at a time, even if its turn has
+     * expired: a slow function that ran behind each attempt would make it miss each turn.
+     */
     private boolean lost;
 
     /** @param firstId a random number, so that no command builds on one of an earlier process */
@@ -91,14 +99,16 @@ public final class Proposer<S> {
             return wait;
         }
         // A node in the queue always sends a command, because its reservation would otherwise last a whole turn.
-        lost &= head.turns().contains(self);
+        boolean queued = lost && head.turns().contains(self);
         Batch<S> batch = reading != null ? reading : new Batch<>(head, unapplied(head));
         boolean ran = fill(batch);
-        if (lost || batch.writes() || (!inFlight.isEmpty() && !batch.runs.isEmpty())) {
+        if (queued || batch.writes() || (!inFlight.isEmpty() && !batch.runs.isEmpty())) {
             reading = null;
-            send(batch);
+            send(batch, queued);
             return 0;
-        } else if (reading == null && !batch.runs.isEmpty()) {
+        }
+        lost = false;
+        if (reading == null && !batch.runs.isEmpty()) {
             reading = batch;
             covered = batch.runs.size();
             driver.readBarrier(batch, latestDeadline(batch.runs));
@@ -178,7 +188,7 @@ public final class Proposer<S> {
         return ran;
     }
 
-    private void send(Batch<S> batch) {
+    private void send(Batch<S> batch, boolean queued) {
         List<Run<S>> runs = batch.runs;
         Layer layer = batch.layer;
         int sent = 0;
@@ -194,7 +204,7 @@ public final class Proposer<S> {
             for (Run<S> run : runs) {
                 run.parts().forEach(layer::add);
             }
-            if (runs.isEmpty() && !lost) {
+            if (runs.isEmpty() && !queued) {
                 return;
             }
         }
@@ -249,8 +259,16 @@ public final class Proposer<S> {
         if (inFlight.remove(attempt)) {
             draining = true;
             lost = false;
-            driver.fail(updatesOf(attempt.runs().stream().filter(Run::writes).toList()), failure);
-            giveBack(attempt.runs().stream().filter(run -> !run.writes()).toList());
+            // An update without writes may run again only if no later one can have taken effect.
+            List<Run<S>> runs = attempt.runs();
+            int ended = runs.size();
+            while (attempt.id == nextId - 1 && ended > 0 && !runs.get(ended - 1).writes()) {
+                ended--;
+            }
+            giveBack(runs.subList(ended, runs.size()));
+            for (Run<S> run : runs.subList(0, ended)) {
+                driver.fail(List.of(run.update()), run.writes() ? failure : new NotAppliedException(UNCONFIRMED));
+            }
         }
     }
 

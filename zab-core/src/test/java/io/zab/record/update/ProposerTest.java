@@ -1,0 +1,149 @@
+package io.zab.record.update;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.codec.RecordSchema;
+import io.zab.record.state.RecordState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Plays the rare schedules of a node's commands. The simulator checks the others. */
+class ProposerTest {
+    private static final Throwable UNKNOWN = new OutcomeUnknownException("Outcome unknown");
+
+    record Names(Set<String> all) {}
+
+    private final Deque<Update<Names>> arrivals = new ArrayDeque<>();
+    private final List<Attempt<Names>> proposed = new ArrayList<>();
+    private final Proposer<Names> proposer = new Proposer<>(RecordSchema.of(Names.class), new Node(), 1, 100);
+
+    @Test
+    void updateDoesNotRunAgainAfterALaterOneOfItsCommandThatMayHaveWon() {
+        Call remove = new Call(names -> names.all().remove("a"));
+        Call add = new Call(names -> names.all().add("a"));
+        Call last = new Call(names -> names.all().remove("b"));
+        proposer.onUnknown(send(remove, add, last), UNKNOWN);
+        proposer.advance(RecordState.EMPTY);
+
+        assertThat(remove.failure).isInstanceOf(NotAppliedException.class);
+        assertThat(add.failure).isSameAs(UNKNOWN);
+        assertThat(List.of(remove.runs, add.runs, last.runs)).containsExactly(1, 1, 2);
+    }
+
+    @Test
+    void updateDoesNotRunAgainAfterALaterCommand() {
+        Call remove = new Call(names -> names.all().remove("a"));
+        Attempt<Names> first = send(new Call(names -> names.all().add("b")), remove);
+        Attempt<Names> second = send(new Call(names -> names.all().add("a")));
+        proposer.onUnknown(first, UNKNOWN);
+        proposer.onWon(second, 1);
+        proposer.advance(RecordState.EMPTY);
+
+        assertThat(remove.failure).isInstanceOf(NotAppliedException.class);
+        assertThat(remove.runs).isOne();
+    }
+
+    /** A slow function that ran behind each attempt would let each turn pass. */
+    @Test
+    void nodeThatHasMissedItsTurnRunsNoFurtherFunctionUntilItHasWon() {
+        proposer.onLost(send(new Call(names -> names.all().add("a"))), 1);
+        Attempt<Names> again = send();
+        Call slow = new Call(names -> names.all().add("b"));
+        arrivals.add(slow);
+
+        proposer.advance(RecordState.EMPTY);
+        assertThat(slow.runs).isZero();
+
+        proposer.onWon(again, 1);
+        proposer.advance(RecordState.EMPTY);
+        assertThat(slow.runs).isOne();
+    }
+
+    private Attempt<Names> send(Call... calls) {
+        arrivals.addAll(List.of(calls));
+        proposer.advance(RecordState.EMPTY);
+        return proposed.removeLast();
+    }
+
+    private static final class Call implements Update<Names> {
+        private final Consumer<Names> action;
+        int runs;
+        Throwable failure;
+
+        Call(Consumer<Names> action) {
+            this.action = action;
+        }
+
+        @Override
+        public Object run(Names state) {
+            action.accept(state);
+            return ++runs;
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return 10_000_000_000L;
+        }
+
+        @Override
+        public boolean isOpen() {
+            return failure == null;
+        }
+
+        @Override
+        public boolean markSent() {
+            return isOpen();
+        }
+
+        @Override
+        public void markUnsent() {}
+
+        @Override
+        public void markParked(int version) {}
+    }
+
+    private final class Node implements Driver<Names> {
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public int payloadBytesMax() {
+            return 1024;
+        }
+
+        @Override
+        public int activeVersion() {
+            return 1;
+        }
+
+        @Override
+        public Update<Names> poll() {
+            return arrivals.poll();
+        }
+
+        @Override
+        public void propose(Attempt<Names> attempt) {
+            proposed.add(attempt);
+        }
+
+        @Override
+        public void readBarrier(Object token, long deadlineNanos) {}
+
+        @Override
+        public void answer(List<Run<Names>> runs) {}
+
+        @Override
+        public void fail(List<Update<Names>> updates, Throwable failure) {
+            updates.forEach(update -> ((Call) update).failure = failure);
+        }
+    }
+}
