@@ -52,6 +52,7 @@ simulator recipes-clients-upgrade 3 zab-recipes "$recipes" "$parallel --clients 
 simulator recipes-saturated 3 zab-recipes "$recipes" "$parallel --saturated"
 simulator recipes-backlogs 3 zab-recipes "$recipes" "$parallel --backlogs"
 simulator recipes-load 3 zab-recipes "$recipes" "$parallel --load"
+simulator record 6 zab-testkit "$silent io.zab.testkit.record.sim.RecordCampaign" "$parallel"
 simulator zookeeper 6 zab-zookeeper "$silent io.zab.zookeeper.sim.ZkCampaign" "$parallel"
 simulator threaded 4 zab-server io.zab.server.threads.ThreadedCampaign "$timed"
 seeded_test control-plane 4 zab-core 'io.zab.protocol.control.ControlRunsTest#rulesHoldWhileRestartsChangeMountsVersionsAndLists' zab.control.seeds

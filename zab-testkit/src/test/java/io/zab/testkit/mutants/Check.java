@@ -84,9 +84,10 @@ sealed interface Check {
     record Seeds(Path module, String simulator, List<String> options, long from, long to, int catches)
             implements Check {
         private static final String THREADED = "io.zab.server.threads.ThreadedCampaign";
-        /** The options that select another module's simulator. */
+        /** The options that select another simulator. */
         private static final Map<String, String> SIMULATORS = Map.of(
                 "--recipes", "io.zab.recipes.sim.RecipeCampaign",
+                "--record", "io.zab.testkit.record.sim.RecordCampaign",
                 "--zookeeper", "io.zab.zookeeper.sim.ZkCampaign",
                 "--threaded", THREADED);
 

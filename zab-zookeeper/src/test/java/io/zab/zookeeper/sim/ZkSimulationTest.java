@@ -16,7 +16,7 @@ class ZkSimulationTest {
         ZkCampaign campaign = new ZkCampaign(new PrintStream(output, true, StandardCharsets.UTF_8));
         int status = campaign.run("--seeds=" + seeds);
         assertThat(status).as(output.toString(StandardCharsets.UTF_8)).isZero();
-        return campaign.counts.keySet();
+        return campaign.counts().keySet();
     }
 
     @Test
