@@ -7,6 +7,7 @@ import io.zab.benchmarks.idle.IdleCommand;
 import io.zab.benchmarks.links.LinksCommand;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.peers.PeersCommand;
+import io.zab.benchmarks.record.RecordCommand;
 import io.zab.benchmarks.replication.ReplicationCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.rocksdb.RocksCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
                 "Without a command, measures zab's recipes beside Curator on ZooKeeper and prints Markdown tables.",
         subcommands = {
             ReplicationCommand.class,
+            RecordCommand.class,
             VolumesCommand.class,
             LinksCommand.class,
             ScaleCommand.class,

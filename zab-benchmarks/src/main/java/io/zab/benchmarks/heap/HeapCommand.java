@@ -84,7 +84,7 @@ public final class HeapCommand extends Subcommand {
         return out -> Codec.records(State.class).write(copy, out);
     }
 
-    private static long liveBytes() {
+    static long liveBytes() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }

@@ -1,17 +1,15 @@
 package io.zab.benchmarks.heap;
 
 import com.google.gson.Gson;
-import io.zab.Codec;
-import io.zab.Mount;
 import io.zab.ZabNode;
 import io.zab.benchmarks.heap.SeatsState.Book;
-import io.zab.benchmarks.heap.SeatsState.Form;
 import io.zab.benchmarks.support.ChildJvm;
 import io.zab.transport.InMemoryNetwork;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -27,13 +25,16 @@ public final class PauseNode {
     /** One snapshot, and an equally long period without one. */
     record Round(Longest during, Longest without, double snapshotMillis) {}
 
+    /** @param heapBytes what the live heap has gained since the empty node was ready */
+    record Result(List<Round> rounds, long heapBytes) {}
+
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     private final Random random = new Random(1);
-    private final Mount<Book, Integer, SeatsState> seats;
+    private final Form.Seats seats;
     private final int entries;
 
     private PauseNode(Form form, int entries) {
-        seats = Mount.of(1, "seats", 1, Codec.records(Book.class), form.create());
+        seats = form.create();
         this.entries = entries;
     }
 
@@ -45,25 +46,27 @@ public final class PauseNode {
     }
 
     private void run(int count, Path directory) throws Exception {
-        Round[] rounds = new Round[count];
+        List<Round> rounds = new ArrayList<>();
         try (ZabNode node = ZabNode.builder()
                 .id(1)
                 .peers("1=localhost:1")
                 .transport(new InMemoryNetwork().transport(1))
                 .dataDir(directory)
                 .proposeTimeout(DEADLINE)
-                .mount(seats)
+                .mount(seats.mount())
                 .start()) {
             node.awaitReady(DEADLINE);
+            long empty = HeapCommand.liveBytes();
             for (int first = 0; first < entries; first += SEATS_PER_COMMAND) {
-                seats.propose(new Book(first, Math.min(SEATS_PER_COMMAND, entries - first)))
+                seats.write()
+                        .apply(new Book(first, Math.min(SEATS_PER_COMMAND, entries - first), first))
                         .get();
             }
             for (int i = 0; i < count; i++) {
-                rounds[i] = round(node);
+                rounds.add(round(node));
             }
+            ChildJvm.reply(new Gson().toJson(new Result(rounds, HeapCommand.liveBytes() - empty)));
         }
-        ChildJvm.reply(new Gson().toJson(rounds));
     }
 
     private Round round(ZabNode node) throws Exception {
@@ -81,7 +84,10 @@ public final class PauseNode {
         do {
             long began = System.nanoTime();
             long collected = collectionMillis();
-            int size = seats.propose(new Book(random.nextInt(entries), 1)).get();
+            // The guest changes, because a record does not write a value that is unchanged.
+            int size = seats.write()
+                    .apply(new Book(random.nextInt(entries), 1, random.nextInt(entries)))
+                    .get();
             double millis = (System.nanoTime() - began) / 1e6;
             if (size != entries) {
                 throw new IllegalStateException("the state has " + size + " entries instead of " + entries);

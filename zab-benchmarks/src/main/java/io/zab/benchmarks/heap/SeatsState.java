@@ -8,24 +8,23 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.pcollections.TreePMap;
 
-/** The manual's two forms of a map of seats. A command books a range of seats, and returns the size of the map. */
+/** The manual's two state machines for a map of seats. A command books a range of seats, and returns the size of the map. */
 abstract class SeatsState implements TypedStateMachine<SeatsState.Book, Integer> {
-    record Book(int first, int count) {}
+    /** @param guest the number of the first seat's guest */
+    record Book(int first, int count, int guest) {
+        void forEach(BiConsumer<String, String> put) {
+            for (int i = 0; i < count; i++) {
+                put.accept("seat-" + (first + i), "guest-" + (guest + i));
+            }
+        }
+    }
 
     record State(Map<String, String> guests) {}
 
     record Seat(String name, String guest) {}
-
-    enum Form {
-        COPYING,
-        IMMUTABLE;
-
-        SeatsState create() {
-            return this == COPYING ? new Copying() : new Immutable();
-        }
-    }
 
     abstract void put(String seat, String guest);
 
@@ -33,13 +32,11 @@ abstract class SeatsState implements TypedStateMachine<SeatsState.Book, Integer>
 
     @Override
     public Integer apply(Book book, Transaction transaction) {
-        for (int i = book.first(); i < book.first() + book.count(); i++) {
-            put("seat-" + i, "guest-" + i);
-        }
+        book.forEach(this::put);
         return size();
     }
 
-    private static final class Copying extends SeatsState {
+    static final class Copying extends SeatsState {
         private final TreeMap<String, String> guests = new TreeMap<>();
 
         @Override
@@ -65,7 +62,7 @@ abstract class SeatsState implements TypedStateMachine<SeatsState.Book, Integer>
         }
     }
 
-    private static final class Immutable extends SeatsState {
+    static final class Immutable extends SeatsState {
         private static final Codec<Seat> SEAT = Codec.records(Seat.class);
 
         private TreePMap<String, Seat> seats = TreePMap.empty();

@@ -85,6 +85,16 @@ interface Voter {
         throw new UnsupportedOperationException("This system has no read that a quorum confirms");
     }
 
+    /** Creates the seats of {@link Bookings} on all voters. */
+    default void fillSeats(int seats) throws Exception {
+        throw new UnsupportedOperationException("The conditional writes of this system are not measured");
+    }
+
+    /** Prepares one load of {@link Bookings}. */
+    default Bookings.Client openSeats(Bookings.Load load) throws Exception {
+        throw new UnsupportedOperationException("The conditional writes of this system are not measured");
+    }
+
     /** Acquires a free lock. */
     default Hold takeLock(String name) throws Exception {
         throw new UnsupportedOperationException("The locks of this system are not measured");

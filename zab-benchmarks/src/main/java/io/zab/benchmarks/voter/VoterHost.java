@@ -30,6 +30,7 @@ public final class VoterHost {
     private final Map<Integer, Writing> writers = new HashMap<>();
     private final Map<Integer, PacedWrites> pacedWrites = new HashMap<>();
     private final Map<Integer, Hold> holds = new HashMap<>();
+    private final Map<Integer, Bookings.Client> seatClients = new HashMap<>();
     private final NodeCpu nodeCpu = new NodeCpu();
 
     private VoterHost() {}
@@ -65,6 +66,19 @@ public final class VoterHost {
             case MEASURE -> measure(voter(index), JSON.fromJson(argument, VoterJvm.Load.class));
             case TIME_WRITES -> timeWrites(voter(index), JSON.fromJson(argument, TimedWrites.Load.class));
             case MEASURE_COST -> measureCost(voter(index), JSON.fromJson(argument, TimedWrites.Load.class));
+            case FILL_SEATS -> {
+                voter(index).fillSeats(Integer.parseInt(argument));
+                yield true;
+            }
+            case OPEN_SEATS -> {
+                seatClients.put(index, voter(index).openSeats(JSON.fromJson(argument, Bookings.Load.class)));
+                yield true;
+            }
+            case BOOK -> {
+                try (Bookings.Client client = Objects.requireNonNull(seatClients.remove(index))) {
+                    yield Bookings.measure(JSON.fromJson(argument, Bookings.Load.class), client);
+                }
+            }
             case NODE_CPU -> nodeCpu.nanos();
             case OBSERVER_MESSAGES -> voter(index).observerMessages();
             case START_PACED_WRITES -> {

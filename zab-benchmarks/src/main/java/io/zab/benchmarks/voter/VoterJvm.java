@@ -26,6 +26,9 @@ public final class VoterJvm implements AutoCloseable {
     /** The system property that mounts zab's recipes. */
     public static final String RECIPES_PROPERTY = "benchmark.recipes";
 
+    /** The system property that mounts the seats of {@link Bookings} on zab's voters. */
+    public static final String SEATS_PROPERTY = "benchmark.seats";
+
     static final Gson JSON = new Gson();
 
     /** A request is one line: the command, the voter's index and an argument in JSON. The reply is JSON. */
@@ -35,6 +38,9 @@ public final class VoterJvm implements AutoCloseable {
         MEASURE,
         TIME_WRITES,
         MEASURE_COST,
+        FILL_SEATS,
+        OPEN_SEATS,
+        BOOK,
         NODE_CPU,
         OBSERVER_MESSAGES,
         START_PACED_WRITES,
@@ -133,6 +139,23 @@ public final class VoterJvm implements AutoCloseable {
     public WriteCost measureCost(int voter, TimedWrites.Load load) throws Exception {
         Duration length = Duration.ofMillis(load.rampMillis() + load.measuredMillis());
         return call(Command.MEASURE_COST, voter, load, WriteCost.class, length);
+    }
+
+    /** Creates the seats of {@link Bookings}. zab needs {@link #SEATS_PROPERTY}. */
+    public void fillSeats(int voter, int seats) throws Exception {
+        call(Command.FILL_SEATS, voter, seats, Boolean.class, Duration.ofMillis(seats));
+    }
+
+    /** Prepares a voter for one call of {@link #book}. */
+    public void openSeats(int voter, Bookings.Load load) throws Exception {
+        call(Command.OPEN_SEATS, voter, load, Boolean.class, Duration.ZERO);
+    }
+
+    /** Runs the load that {@link #openSeats} has prepared. */
+    public Bookings.Times book(int voter, Bookings.Load load) throws Exception {
+        Duration length =
+                Duration.ofMillis(load.writes().rampMillis() + load.writes().measuredMillis());
+        return call(Command.BOOK, voter, load, Bookings.Times.class, length);
     }
 
     /** Returns the CPU time so far, as {@link NodeCpu} counts it. */

@@ -33,6 +33,7 @@ final class ZabVoter implements Voter {
             Boolean.getBoolean(VoterJvm.MOUNT_PROPERTY) ? PayloadCounter.mount() : null;
     private final @Nullable Coordination recipes =
             Boolean.getBoolean(VoterJvm.RECIPES_PROPERTY) ? Coordination.create() : null;
+    private final @Nullable ZabSeats seats = Boolean.getBoolean(VoterJvm.SEATS_PROPERTY) ? new ZabSeats() : null;
     private final MessageCounter messages = new MessageCounter();
     private final ZabNode node;
 
@@ -63,6 +64,9 @@ final class ZabVoter implements Voter {
         }
         if (recipes != null) {
             builder.mount(recipes.mount());
+        }
+        if (seats != null) {
+            seats.mountOn(builder);
         }
         node = builder.start();
     }
@@ -131,6 +135,16 @@ final class ZabVoter implements Voter {
     @Override
     public void readLinearizable(Reply reply) {
         reply.completeWith(payloads == null ? node.read(counter::writes) : payloads.read(PayloadCounter::count), 0);
+    }
+
+    @Override
+    public void fillSeats(int count) throws Exception {
+        Objects.requireNonNull(seats).fill(count);
+    }
+
+    @Override
+    public Bookings.Client openSeats(Bookings.Load load) throws Exception {
+        return Objects.requireNonNull(seats).open(load);
     }
 
     @Override

@@ -31,6 +31,7 @@ final class ZooKeeperVoter implements Voter {
     private static final int WRITE_BYTES = 1024;
 
     private final EnsembleServer server;
+    private final ZooKeeperSeats seats;
     private final int firstObserverId;
     private volatile @Nullable ZooKeeper session;
 
@@ -54,6 +55,7 @@ final class ZooKeeperVoter implements Voter {
         List<Integer> ports = new ArrayList<>(layout.ports());
         ports.addAll(layout.observerPorts());
         server = new EnsembleServer(index, hosts, ports, layout.path(), TICK_MILLIS, observerKeys(observer, layout));
+        seats = new ZooKeeperSeats(server.address());
         if (observer) {
             var unused = Waits.inThread("purge", () -> ZooKeeperLogs.keepPurging(server.dataDirectory()));
         }
@@ -129,6 +131,16 @@ final class ZooKeeperVoter implements Voter {
                             }
                         },
                         null);
+    }
+
+    @Override
+    public void fillSeats(int count) throws Exception {
+        seats.fill(count);
+    }
+
+    @Override
+    public Bookings.Client openSeats(Bookings.Load load) throws Exception {
+        return seats.open(load);
     }
 
     @Override

@@ -19,6 +19,6 @@ class PauseCommandTest {
                 .execute("--entries=2500", "--snapshots=2", "--jvm-option=-Xmx256m", "--dir=target/smoke-pause");
 
         assertThat(status).isZero();
-        assertThat(out.toString()).contains("| 2,500 | copying | ", "| 2,500 | immutable | ");
+        assertThat(out.toString()).contains("| 2,500 | copying | ", "| 2,500 | immutable | ", "| 2,500 | record | ");
     }
 }
