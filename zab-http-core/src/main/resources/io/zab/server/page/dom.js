@@ -43,9 +43,10 @@ const actsOnce = target => target.matches('button:not(#previous, #next)');
 addEventListener('click', event => {
   const {x, y} = positionOf(event);
   const soon = lastClick !== null && event.timeStamp - lastClick.at < DOUBLE_MILLIS && isNear(lastClick, {x, y});
-  lastClick = {x, y, at: event.timeStamp};
   if ((soon || event.detail > 1) && actsOnce(event.target)) {
     event.stopPropagation();
+  } else {
+    lastClick = {x, y, at: event.timeStamp};
   }
 }, {capture: true});
 
