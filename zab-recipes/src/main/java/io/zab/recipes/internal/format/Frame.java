@@ -25,6 +25,8 @@ public sealed interface Frame {
 
     // ---- From the client
 
+    sealed interface FromClient extends Frame {}
+
     /**
      * @param protocol the newest version that the client speaks
      * @param standby whether the client already has a server, and opens this link for a later failover
@@ -32,38 +34,41 @@ public sealed interface Frame {
     @Tag(1)
     record Hello(
             int protocol, String token, Application application, String description, long leaseNanos, boolean standby)
-            implements Frame {}
+            implements FromClient {}
 
     /** @param identity raised by a client that must start again under a new id */
     @Tag(2)
-    record Attach(UUID secret, long identity, long generation) implements Frame {}
+    record Attach(UUID secret, long identity, long generation) implements FromClient {}
 
     /** @param acknowledged the client knows the outcomes up to this number */
     @Tag(3)
-    record Command(long number, long acknowledged, byte[] record) implements Frame {}
+    record Command(long number, long acknowledged, byte[] record) implements FromClient {}
 
     /** Carries a refutation past the commands. It has no reply, because the views show its effect. */
     @Tag(4)
-    record Refute(byte[] record) implements Frame {}
+    record Refute(byte[] record) implements FromClient {}
 
     /** Asks for a read barrier. With the number 0, it is only a sign of life. A standby link gets a new {@link Welcome}. */
     @Tag(5)
-    record Barrier(long number) implements Frame {}
+    record Barrier(long number) implements FromClient {}
 
     @Tag(6)
-    record Ask(long number, boolean linearizable, Query query) implements Frame {}
+    record Ask(long number, boolean linearizable, Query query) implements FromClient {}
 
     @Tag(7)
-    record Subscribe(long number, Query.Named query) implements Frame {}
+    record Subscribe(long number, Query.Named query) implements FromClient {}
 
     @Tag(8)
-    record Unsubscribe(long number) implements Frame {}
+    record Unsubscribe(long number) implements FromClient {}
 
     /** Confirms this many more bytes of answers. */
     @Tag(9)
-    record Received(int bytes) implements Frame {}
+    record Received(int bytes) implements FromClient {}
 
     // ---- From the server
+
+    /** A frame that may only follow {@link Attached}. */
+    sealed interface ToAttached extends Frame {}
 
     /** The token is valid, and the server has passed a read barrier. */
     @Tag(20)
@@ -86,22 +91,22 @@ public sealed interface Frame {
      * @param prefixes the numbers of the subscriptions under whose prefix it changed a key
      */
     @Tag(23)
-    record Update(long previous, long zxid, List<View> views, List<Long> prefixes) implements Frame {}
+    record Update(long previous, long zxid, List<View> views, List<Long> prefixes) implements ToAttached {}
 
     @Tag(24)
-    record Reply(long number, Result result) implements Frame {}
+    record Reply(long number, Result result) implements ToAttached {}
 
     /** The server did not propose a command. */
     @Tag(25)
-    record Rejected(long number, Rejection why, String message) implements Frame {}
+    record Rejected(long number, Rejection why, String message) implements ToAttached {}
 
     /** Completes all barriers up to this number. */
     @Tag(26)
-    record Passed(long number, long zxid, int payloadBytesMax, int commandWindowBytes) implements Frame {}
+    record Passed(long number, long zxid, int payloadBytesMax, int commandWindowBytes) implements ToAttached {}
 
     /** A page of the answer to a query or a subscription. The pages of different answers may interleave. */
     @Tag(27)
-    record Answered(long number, long zxid, List<View> parts, boolean last) implements Frame {}
+    record Answered(long number, long zxid, List<View> parts, boolean last) implements ToAttached {}
 
     /** The last frame of a link. */
     sealed interface End extends Frame {
@@ -144,7 +149,7 @@ public sealed interface Frame {
      * @param cause empty if it is that of the link's previous such frame
      */
     @Tag(122)
-    record Declined(long number, String cause) implements Frame {}
+    record Declined(long number, String cause) implements ToAttached {}
 
     /** Why a server cannot serve a client. The constants' names are sent. */
     enum Obstacle {

@@ -1,13 +1,15 @@
 package io.zab.recipes.internal.format;
 
 import io.zab.NotAppliedException;
+import io.zab.Tag;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
 
 /** The result of a command that was rejected and changed nothing. */
-public record Refusal(Cause cause, String message) {
+@Tag(3)
+public record Refusal(Cause cause, String message) implements Result {
     /** Decides which exception the caller gets. */
     public enum Cause {
         INVALID,

@@ -106,49 +106,51 @@ public sealed interface View {
 
     // ---- The parts of answers
 
+    sealed interface OfAnswer extends View {}
+
     @Tag(20)
-    record Refused(Refusal refusal) implements View {}
+    record Refused(Refusal refusal) implements OfAnswer {}
 
     @Tag(21)
-    record Amount(long value) implements View {}
+    record Amount(long value) implements OfAnswer {}
 
     @Tag(22)
-    record Held(Holder holder) implements View {}
+    record Held(Holder holder) implements OfAnswer {}
 
     @Tag(23)
-    record Elected(LeaderInfo leader) implements View {}
+    record Elected(LeaderInfo leader) implements OfAnswer {}
 
     @Tag(24)
-    record Statistics(QueueStats stats) implements View {}
+    record Statistics(QueueStats stats) implements OfAnswer {}
 
     @Tag(25)
-    record Dead(long id, Message message, int crashes, String cause) implements View {}
+    record Dead(long id, Message message, int crashes, String cause) implements OfAnswer {}
 
     @Tag(26)
-    record CreatedWith(QueueCommand.Bounds bounds) implements View {}
+    record CreatedWith(QueueCommand.Bounds bounds) implements OfAnswer {}
 
     /**
      * @param consumed whether a consumer holds a message of the queue or waits for one
      * @param freeBytes the memory that the queue may still take
      */
     @Tag(27)
-    record QueueLoad(int messages, long bytes, int keys, boolean consumed, long freeBytes) implements View {}
+    record QueueLoad(int messages, long bytes, int keys, boolean consumed, long freeBytes) implements OfAnswer {}
 
     @Tag(28)
-    record Assigned(Assignment assignment) implements View {}
+    record Assigned(Assignment assignment) implements OfAnswer {}
 
     @Tag(29)
-    record JobInfo(String name, JobRow job, String scheduleInForce, List<PeerId> nodes) implements View {}
+    record JobInfo(String name, JobRow job, String scheduleInForce, List<PeerId> nodes) implements OfAnswer {}
 
     /** Another application owns a job. */
     @Tag(30)
-    record ForeignOwner(Refusal refusal, String owner, boolean mayLapse, boolean knowsSchedule) implements View {}
+    record ForeignOwner(Refusal refusal, String owner, boolean mayLapse, boolean knowsSchedule) implements OfAnswer {}
 
     @Tag(31)
-    record KeyVersion(String key, Version version) implements View {}
+    record KeyVersion(String key, Version version) implements OfAnswer {}
 
     @Tag(32)
-    record KeyChanged(String key, Version before, Version after) implements View {}
+    record KeyChanged(String key, Version before, Version after) implements OfAnswer {}
 
     /**
      * Precedes the changes or entries for a watch.
@@ -156,7 +158,7 @@ public sealed interface View {
      * @param more whether changes after the revision were left for another query
      */
     @Tag(33)
-    record WatchPosition(long revision, boolean reset, boolean more) implements View {}
+    record WatchPosition(long revision, boolean reset, boolean more) implements OfAnswer {}
 
     @Tag(34)
     record Totals(
@@ -170,15 +172,16 @@ public sealed interface View {
             int undeployed,
             Map<JobStatus.Outcome, Long> runs,
             boolean truncated)
-            implements View {}
+            implements OfAnswer {}
 
     @Tag(35)
     record LockSummary(String name, Overview.LockKind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters)
-            implements View {}
+            implements OfAnswer {}
 
     @Tag(36)
-    record QueueSummary(String name, QueueStats stats, Map<PeerId, Integer> leased) implements View {}
+    record QueueSummary(String name, QueueStats stats, Map<PeerId, Integer> leased) implements OfAnswer {}
 
     @Tag(37)
-    record GroupSummary(String name, Map<PeerId, Integer> owned, int unowned, List<Assignment> items) implements View {}
+    record GroupSummary(String name, Map<PeerId, Integer> owned, int unowned, List<Assignment> items)
+            implements OfAnswer {}
 }

@@ -120,12 +120,12 @@ final class NodeViews implements Views {
     }
 
     Answer answer(Query query) {
-        if (query instanceof Query.Summary summary) {
-            return OverviewViews.answer(node, summary);
-        } else if (query instanceof Query.Time) {
-            return node.engine().jobs().timeForClient();
-        }
-        return query instanceof Query.LimitBytes ? node.heap().describeLimit() : queries.answer(query);
+        return switch (query) {
+            case Query.Summary summary -> OverviewViews.answer(node, summary);
+            case Query.Time _ -> node.engine().jobs().timeForClient();
+            case Query.LimitBytes _ -> node.heap().describeLimit();
+            case Query.Named _, Query.UsedBytes _, Query.NamespaceConflict _ -> queries.answer(query);
+        };
     }
 
     @Override

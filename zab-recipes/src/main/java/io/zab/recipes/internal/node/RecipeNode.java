@@ -6,6 +6,7 @@ import io.zab.concurrent.Pinned;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
@@ -110,7 +111,7 @@ public final class RecipeNode {
     public Object apply(byte[] record, Transaction transaction) {
         synchronized (process) {
             applyBeganAt = process.scheduler().now();
-            Object result = state.apply(record, transaction);
+            Object result = Result.unwrap(state.apply(record, transaction));
             leader.afterChange(false);
             process.afterRecord();
             return result;

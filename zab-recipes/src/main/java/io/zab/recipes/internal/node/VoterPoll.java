@@ -65,23 +65,29 @@ final class VoterPoll extends VoterClock {
 
     @Override
     protected void afterRecord() {
-        JobCommand command = parts.jobs().takeTimeCommand();
         Round current = round != null && isMeasuring(round.id) ? round : null;
-        if (command instanceof JobCommand.AskTime ask) {
-            reportLater();
-            if (current != null && current.id == ask.round()) {
-                current.open = true;
+        switch (parts.jobs().takeTimeCommand()) {
+            case JobCommand.AskTime ask -> {
+                reportLater();
+                if (current != null && current.id == ask.round()) {
+                    current.open = true;
+                }
             }
-        } else if (command instanceof JobCommand.ReportTime report && current != null && current.open) {
+            case JobCommand.ReportTime(long time) -> onReport(bounded(time), current);
+            case null -> {}
+        }
+    }
+
+    private void onReport(long time, @Nullable Round current) {
+        if (current != null && current.open) {
             long now = steadyMillis();
-            current.samples.put(
-                    parts.state().proposer(), new Sample(bounded(report.time()) - now, now - current.beganAt));
+            current.samples.put(parts.state().proposer(), new Sample(time - now, now - current.beganAt));
             conclude(current, true);
-        } else if (command instanceof JobCommand.ReportTime report && isKnown()) {
+        } else if (isKnown()) {
             // A report for another node shows whether that voter's clock has been set since the last round.
             Sample last = lastSamples.get(parts.state().proposer());
             long expected = last == null ? measured() : steadyMillis() + last.offset();
-            if (Math.abs(bounded(report.time()) - expected) > JUMP_MILLIS) {
+            if (Math.abs(time - expected) > JUMP_MILLIS) {
                 remeasureSoon();
             }
         }

@@ -137,7 +137,7 @@ final class Commands {
                     null,
                     new NotAppliedException(
                             "Not applied: a server rejected the request, and then the connection ended. Try again"));
-        } else if (stored.value() instanceof Refusal refusal) {
+        } else if (stored instanceof Refusal refusal) {
             command.complete(
                     new Refusal(
                             refusal.cause(),
@@ -145,7 +145,7 @@ final class Commands {
                                     + "), and the details were lost with the connection. Repeat it to see them"),
                     null);
         } else {
-            command.complete(stored.value(), null);
+            command.complete(Result.unwrap(stored), null);
         }
     }
 

@@ -59,8 +59,9 @@ final class Mirror implements Views {
         zxid = at;
         boolean consistent = true;
         for (View view : all) {
-            View.OfClaim old = view instanceof View.OfClaim next ? before.get(next.claim()) : null;
-            boolean sameGrant = old == null || old.token() == 0 || old.token() == ((View.OfClaim) view).token();
+            View.OfClaim next = view instanceof View.OfClaim claim ? claim : null;
+            View.OfClaim old = next == null ? null : before.get(next.claim());
+            boolean sameGrant = next == null || old == null || old.token() == 0 || old.token() == next.token();
             consistent &= sameGrant;
             if (old instanceof View.Taken && sameGrant) {
                 claims.put(old.claim(), old); // Its value is here, or on its way.
@@ -97,25 +98,29 @@ final class Mirror implements Views {
     }
 
     private void install(View view) {
-        if (view instanceof View.OwnSessions sessions) {
-            own = sessions;
-        } else if (view instanceof View.Ended ended) {
-            claims.remove(ended.claim());
-            traces.remove(ended.claim());
-            changedClaims.add(ended.claim());
-        } else if (view instanceof View.OfClaim claim) {
-            claims.put(claim.claim(), claim);
-            changedClaims.add(claim.claim());
-            fetchMissingValue(claim.claim());
-        } else if (view instanceof View.Trace trace) {
-            traces.put(trace.take(), trace);
-        } else if (view instanceof View.OwnedItem item) {
-            items.computeIfAbsent(item.owner(), any -> new TreeMap<>()).put(item.name(), item);
-            ownerChanges.add(new OwnerChange(item.owner(), item.name()));
-        } else if (view instanceof View.LostItem lost) {
-            items.computeIfPresent(
-                    lost.owner(), (any, owned) -> owned.remove(lost.name()) != null && owned.isEmpty() ? null : owned);
-            ownerChanges.add(new OwnerChange(lost.owner(), lost.name()));
+        switch (view) {
+            case View.OwnSessions sessions -> own = sessions;
+            case View.Ended(ClaimId claim) -> {
+                claims.remove(claim);
+                traces.remove(claim);
+                changedClaims.add(claim);
+            }
+            case View.OfClaim claim -> {
+                claims.put(claim.claim(), claim);
+                changedClaims.add(claim.claim());
+                fetchMissingValue(claim.claim());
+            }
+            case View.Trace trace -> traces.put(trace.take(), trace);
+            case View.OwnedItem item -> {
+                items.computeIfAbsent(item.owner(), _ -> new TreeMap<>()).put(item.name(), item);
+                ownerChanges.add(new OwnerChange(item.owner(), item.name()));
+            }
+            case View.LostItem(ClaimId owner, String name) -> {
+                items.computeIfPresent(
+                        owner, (_, owned) -> owned.remove(name) != null && owned.isEmpty() ? null : owned);
+                ownerChanges.add(new OwnerChange(owner, name));
+            }
+            case View.OfAnswer _ -> {}
         }
     }
 

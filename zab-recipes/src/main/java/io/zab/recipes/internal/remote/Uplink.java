@@ -6,6 +6,7 @@ import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -263,57 +264,57 @@ final class Uplink implements ServerLink.Owner {
 
     @Override
     public boolean onFrame(ServerLink from, Frame frame, int bytes) {
-        if (frame instanceof Frame.End bye) {
-            identity += bye.reason() == Frame.Reason.NEW_IDENTITY ? 1 : 0;
-            onBye(from, bye);
-        } else if (frame instanceof Frame.Part part) {
-            parts.addAll(part.views());
-            if (!isAttached()) {
-                state = State.ATTACHING;
-                heardTick = ticks;
+        switch (frame) {
+            case Frame.ToAttached sent when isAttached() -> deliver(sent, bytes);
+            case Frame.End bye -> {
+                identity += bye.reason() == Frame.Reason.NEW_IDENTITY ? 1 : 0;
+                onBye(from, bye);
             }
-        } else if (frame instanceof Frame.Active active) {
-            host.onActive(active.version());
-        } else if (frame instanceof Frame.Inactive inactive) {
-            host.onInactive(inactive);
-        } else if (isAttached()) {
-            return deliver(frame, bytes);
-        } else if (frame instanceof Frame.Attached full) {
-            LOG.info("Connected to {} as client {}", from.address(), Peers.label(full.client()));
-            attachments++;
-            unfinishedAttaches = 0;
-            standby.postpone();
-            onServed();
-            host.onAttached(identity, full, withParts(full.views()));
-        } else {
-            return false;
+            case Frame.Part(List<View> views) -> {
+                parts.addAll(views);
+                if (!isAttached()) {
+                    state = State.ATTACHING;
+                    heardTick = ticks;
+                }
+            }
+            case Frame.Active(int version) -> host.onActive(version);
+            case Frame.Inactive inactive -> host.onInactive(inactive);
+            case Frame.Attached full
+            when !isAttached() -> {
+                LOG.info("Connected to {} as client {}", from.address(), Peers.label(full.client()));
+                attachments++;
+                unfinishedAttaches = 0;
+                standby.postpone();
+                onServed();
+                host.onAttached(identity, full, withParts(full.views()));
+            }
+            case Frame.ToAttached _, Frame.Attached _, Frame.Welcome _, Frame.FromClient _ -> {
+                return false;
+            }
         }
         return true;
     }
 
-    private boolean deliver(Frame frame, int bytes) {
-        if (frame instanceof Frame.Update update) {
-            host.mirror.update(update, withParts(update.views()));
-        } else if (frame instanceof Frame.Reply reply) {
-            host.commands.onOutcome(reply.number(), reply.result().value(), null);
-        } else if (frame instanceof Frame.Rejected rejected) {
-            host.commands.onRejected(rejected);
-        } else if (frame instanceof Frame.Answered answered) {
-            host.mirror.advanceTo(answered.zxid());
-            host.reads.onAnswered(answered, bytes);
-        } else if (frame instanceof Frame.Declined declined) {
-            host.reads.onDeclined(declined);
-        } else if (frame instanceof Frame.Passed passed) {
-            onServed();
-            host.setLimits(passed.payloadBytesMax(), passed.commandWindowBytes());
-            host.mirror.advanceTo(passed.zxid());
-            host.reads.onPassed(passed);
-            host.commands.pump();
-            host.describe();
-        } else {
-            return false;
+    private void deliver(Frame.ToAttached frame, int bytes) {
+        switch (frame) {
+            case Frame.Update update -> host.mirror.update(update, withParts(update.views()));
+            case Frame.Reply(long number, Result result) ->
+                host.commands.onOutcome(number, Result.unwrap(result), null);
+            case Frame.Rejected rejected -> host.commands.onRejected(rejected);
+            case Frame.Answered answered -> {
+                host.mirror.advanceTo(answered.zxid());
+                host.reads.onAnswered(answered, bytes);
+            }
+            case Frame.Declined declined -> host.reads.onDeclined(declined);
+            case Frame.Passed passed -> {
+                onServed();
+                host.setLimits(passed.payloadBytesMax(), passed.commandWindowBytes());
+                host.mirror.advanceTo(passed.zxid());
+                host.reads.onPassed(passed);
+                host.commands.pump();
+                host.describe();
+            }
         }
-        return true;
     }
 
     private List<View> withParts(List<View> last) {

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.Announce;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +62,7 @@ public final class Applications extends RecipeState<Announce> {
     }
 
     @Override
-    protected Object apply(Announce announce) {
+    protected Result apply(Announce announce) {
         long session = announce.session();
         Application application = announce.application();
         Refusal refusal = Checks.first(
@@ -78,7 +79,7 @@ public final class Applications extends RecipeState<Announce> {
             index(session);
             new TreeMap<>(state.claimsOf(session)).forEach((claim, part) -> part.onAnnounced(claim));
         }
-        return true;
+        return Result.TRUE;
     }
 
     /** Checks that no earlier session of this session's application has another namespace. */

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.format.Growth;
 import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -198,42 +199,51 @@ public final class Budget extends RecipeState<BudgetCommand> {
     }
 
     @Override
-    protected Object apply(BudgetCommand command) {
-        if (command instanceof BudgetCommand.SetBudget set) {
-            return update(setting, 0L, set.bytes());
-        } else if (command instanceof BudgetCommand.SetQuota set) {
-            if (!Namespace.nameIn(set.namespace() + ":").equals(set.namespace())) {
-                return Refusal.invalid("the namespace is " + Checks.quote(set.namespace())
-                        + ". Use at most 64 ASCII letters, digits, dots, hyphens and underscores");
+    protected Result apply(BudgetCommand command) {
+        return switch (command) {
+            case BudgetCommand.SetBudget(long bytes) -> update(setting, 0L, bytes);
+            case BudgetCommand.SetQuota(String namespace, long bytes) -> setQuota(namespace, bytes);
+            case BudgetCommand.ReportHeap(Heap heap) -> report(heap);
+            case BudgetCommand.ForgetHeap(int peer) -> {
+                heaps.remove((long) peer);
+                reindex();
+                yield Result.TRUE;
             }
-            return set.bytes() != UNSET && quotas.size() >= NAMESPACES_MAX && quotaOf(set.namespace()) == null
-                    ? Refusal.limit("the cluster has " + NAMESPACES_MAX + " quotas, which is the limit. Remove one")
-                    : update(quotas, set.namespace(), set.bytes());
-        } else if (command instanceof BudgetCommand.ReportHeap report) {
-            Refusal refusal = Checks.first(
-                    Checks.range("capacity", report.heap().capacity(), 0, BYTES_MAX),
-                    Checks.range("storeBytes", report.heap().storeBytes(), 0, BYTES_MAX));
-            if (refusal != null) {
-                return refusal;
-            }
-            heaps.put((long) state.proposer(), report.heap());
-        } else {
-            heaps.remove((long) ((BudgetCommand.ForgetHeap) command).peer());
-        }
-        reindex();
-        return true;
+        };
     }
 
-    private static <K extends Comparable<K>> Object update(Table<K, Long> table, K key, long bytes) {
+    private Result setQuota(String namespace, long bytes) {
+        if (!Namespace.nameIn(namespace + ":").equals(namespace)) {
+            return Refusal.invalid("the namespace is " + Checks.quote(namespace)
+                    + ". Use at most 64 ASCII letters, digits, dots, hyphens and underscores");
+        }
+        return bytes != UNSET && quotas.size() >= NAMESPACES_MAX && quotaOf(namespace) == null
+                ? Refusal.limit("the cluster has " + NAMESPACES_MAX + " quotas, which is the limit. Remove one")
+                : update(quotas, namespace, bytes);
+    }
+
+    private Result report(Heap heap) {
+        Refusal refusal = Checks.first(
+                Checks.range("capacity", heap.capacity(), 0, BYTES_MAX),
+                Checks.range("storeBytes", heap.storeBytes(), 0, BYTES_MAX));
+        if (refusal != null) {
+            return refusal;
+        }
+        heaps.put((long) state.proposer(), heap);
+        reindex();
+        return Result.TRUE;
+    }
+
+    private static <K extends Comparable<K>> Result update(Table<K, Long> table, K key, long bytes) {
         if (bytes == UNSET) {
-            return table.remove(key) != null;
+            return Result.of(table.remove(key) != null);
         }
         Refusal refusal = Checks.range("size", bytes, 0, BYTES_MAX);
         if (refusal != null) {
             return refusal;
         }
         table.put(key, bytes);
-        return true;
+        return Result.TRUE;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.ClientCommand;
-import io.zab.recipes.internal.format.command.InstanceCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,22 +111,27 @@ public final class Clients extends RecipeState<ClientCommand> {
     }
 
     @Override
-    protected Object apply(ClientCommand command) {
+    protected Result apply(ClientCommand command) {
         if (Peers.isClient(state.proposer())) {
             return ReplicatedState.MALFORMED;
-        } else if (command instanceof ClientCommand.Forward forward) {
-            return forward(forward);
-        } else if (command instanceof ClientCommand.Attach attach) {
-            return attach(attach);
-        } else if (command instanceof ClientCommand.Detach detach && isAttached(detach.client(), detach.generation())) {
-            detach(detach.client());
-        } else if (command instanceof ClientCommand.DetachAll all) {
-            attachedTo(all.server()).forEach(this::detach);
         }
-        return true;
+        return switch (command) {
+            case ClientCommand.Forward forward -> forward(forward);
+            case ClientCommand.Attach attach -> attach(attach);
+            case ClientCommand.Detach(int client, long generation) -> {
+                if (isAttached(client, generation)) {
+                    detach(client);
+                }
+                yield Result.TRUE;
+            }
+            case ClientCommand.DetachAll(int server) -> {
+                attachedTo(server).forEach(this::detach);
+                yield Result.TRUE;
+            }
+        };
     }
 
-    private Object attach(ClientCommand.Attach attach) {
+    private Result attach(ClientCommand.Attach attach) {
         Integer known = ids.get(attach.key());
         Row old = known == null ? null : get(known);
         long id = known != null ? known : nextId();
@@ -154,7 +158,7 @@ public final class Clients extends RecipeState<ClientCommand> {
                         state.proposer(),
                         attach.generation(),
                         old == null ? 0 : old.applied()));
-        return id;
+        return Result.of(id);
     }
 
     /** From version 5 the ids wrap around, so that one token's clients cannot use them up. */
@@ -170,7 +174,7 @@ public final class Clients extends RecipeState<ClientCommand> {
         return granted.isEmpty() || (!used.isEmpty() && granted.containsAll(used));
     }
 
-    private Object forward(ClientCommand.Forward forward) {
+    private Result forward(ClientCommand.Forward forward) {
         int client = forward.client();
         if (!isAttached(client, forward.generation())) {
             return DETACHED;
@@ -182,10 +186,10 @@ public final class Clients extends RecipeState<ClientCommand> {
         if (forward.number() <= row.applied()) {
             return DETACHED;
         }
-        Object result = state.applyAs(client, forward.record());
+        Result result = state.applyAs(client, forward.record());
         rows.put((long) client, new Row(row.key(), row.namespaces(), row.server(), row.generation(), forward.number()));
         forgetResults(client, Math.max(forward.acknowledged(), forward.number() - ClientCommand.WINDOW));
-        Result stored = Result.of(result instanceof Refusal refusal ? new Refusal(refusal.cause(), "") : result);
+        Result stored = result instanceof Refusal refusal ? new Refusal(refusal.cause(), "") : result;
         results.put(new Numbered(client, forward.number()), stored);
         return result;
     }
@@ -204,7 +208,7 @@ public final class Clients extends RecipeState<ClientCommand> {
         replace(client, new Row(row.key(), row.namespaces(), 0, row.generation(), row.applied()));
         state.sessions().of(client).forEach(state.sessions()::suspect);
         if (state.sessions().of(client).isEmpty()) {
-            state.instances().apply(new InstanceCommand.Forget(client));
+            state.instances().forget(client);
         }
         state.timers().start(this, client, RETENTION_NANOS);
     }
@@ -214,7 +218,7 @@ public final class Clients extends RecipeState<ClientCommand> {
         if (state.sessions().of((int) id).isEmpty()) {
             forgetResults((int) id, Long.MAX_VALUE);
             replace((int) id, null);
-            state.instances().apply(new InstanceCommand.Forget((int) id));
+            state.instances().forget((int) id);
         } else {
             state.timers().start(this, id, RETENTION_NANOS);
         }

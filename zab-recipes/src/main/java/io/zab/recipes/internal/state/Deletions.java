@@ -3,6 +3,7 @@ package io.zab.recipes.internal.state;
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import java.util.List;
 
@@ -27,7 +28,7 @@ public final class Deletions extends RecipeState<DeleteBatch> {
     }
 
     @Override
-    protected Object apply(DeleteBatch delete) {
+    protected Result apply(DeleteBatch delete) {
         Refusal refusal = Checks.range("the number of targets", delete.targets().size(), 0, DeleteBatch.TARGETS_MAX);
         if (refusal != null) {
             return refusal;
@@ -37,7 +38,7 @@ public final class Deletions extends RecipeState<DeleteBatch> {
         for (DeleteBatch.Target target : delete.targets()) {
             deleted += inventory.remover().test(target.name(), target.id()) ? 1 : 0;
         }
-        return deleted;
+        return Result.of(deleted);
     }
 
     @Override

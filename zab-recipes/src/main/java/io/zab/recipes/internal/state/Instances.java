@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.InstanceCommand;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,11 +36,18 @@ public final class Instances extends RecipeState<InstanceCommand> {
     }
 
     @Override
-    protected Object apply(InstanceCommand command) {
-        if (command instanceof InstanceCommand.Forget forget) {
-            return byPeer.remove((long) forget.peer()) != null;
-        }
-        InstanceCommand.Describe next = (InstanceCommand.Describe) command;
+    protected Result apply(InstanceCommand command) {
+        return switch (command) {
+            case InstanceCommand.Describe next -> describe(next);
+            case InstanceCommand.Forget(int peer) -> Result.of(forget(peer));
+        };
+    }
+
+    boolean forget(long peer) {
+        return byPeer.remove(peer) != null;
+    }
+
+    private Result describe(InstanceCommand.Describe next) {
         Stream<String> texts = Stream.concat(
                 Stream.of(next.application(), next.namespace(), next.host(), next.version()),
                 next.rejections().stream().flatMap(each -> Stream.of(each.key(), each.error())));
@@ -53,7 +61,7 @@ public final class Instances extends RecipeState<InstanceCommand> {
                 ? known.since()
                 : state.leaderTimeMillis();
         byPeer.put(peer, new Instance(next, since));
-        return true;
+        return Result.TRUE;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,10 @@ public final class NameOrigins extends RecipeState<AnnounceOrigin> {
     }
 
     @Override
-    protected Object apply(AnnounceOrigin command) {
+    protected Result apply(AnnounceOrigin command) {
         long session = command.announce().session();
-        Object result = state.applications().apply(command.announce());
-        if (result.equals(true)) {
+        Result result = state.applications().apply(command.announce());
+        if (result.equals(Result.TRUE)) {
             rows.put(session, command.origin());
             state.claimsOf(session).forEach((claim, part) -> part.onOriginAnnounced(claim));
         }

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.state;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
-import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.Records;
@@ -47,13 +47,13 @@ public abstract class RecipeState<C extends Command> {
         return code;
     }
 
-    final Object decodeAndApply(byte[] record) {
+    final Result decodeAndApply(byte[] record) {
         Command command = Records.decode(record);
         return command == null ? ReplicatedState.MALFORMED : apply(commands.cast(command));
     }
 
-    /** Returns the result for the proposer: a {@link Refusal}, a {@code Boolean} or a {@code Long}. */
-    protected abstract Object apply(C command);
+    /** Returns the result for the proposer. */
+    protected abstract Result apply(C command);
 
     /** Returns its tables, in snapshot order. */
     protected abstract List<? extends Section> tables();

@@ -11,6 +11,7 @@ import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.Records;
 import java.io.DataInput;
@@ -202,7 +203,7 @@ public final class ReplicatedState {
 
     // ---- Records
 
-    public Object apply(byte[] record, Transaction transaction) {
+    public Result apply(byte[] record, Transaction transaction) {
         zxid = transaction.zxid().value();
         proposer = transaction.proposer().value();
         leaderTimeMillis = transaction.leaderTime().toEpochMilli();
@@ -214,7 +215,7 @@ public final class ReplicatedState {
         }
         int before = version;
         version = Math.max(version, Records.versionOf(record));
-        Object result = part.decodeAndApply(record);
+        Result result = part.decodeAndApply(record);
         if (result instanceof Refusal) {
             version = before;
         }
@@ -229,7 +230,7 @@ public final class ReplicatedState {
     }
 
     /** Applies the record that the current one wraps, with a client as its proposer. */
-    Object applyAs(int client, byte[] record) {
+    Result applyAs(int client, byte[] record) {
         proposer = client;
         RecipeState<?> part = partOf(record);
         return part == null || Records.versionOf(record) > version ? MALFORMED : part.decodeAndApply(record);

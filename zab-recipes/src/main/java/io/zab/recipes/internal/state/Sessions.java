@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import java.util.ArrayList;
@@ -87,26 +88,34 @@ public final class Sessions extends RecipeState<SessionCommand> {
     }
 
     @Override
-    protected Object apply(SessionCommand command) {
-        if (command instanceof SessionCommand.Withdraw withdraw) {
-            RecipeState<?> part = state.claimsOf(withdraw.claim().session()).get(withdraw.claim());
-            if (part != null && belongsToProposer(withdraw.claim().session())) {
-                part.endClaim(withdraw.claim(), false);
+    protected Result apply(SessionCommand command) {
+        switch (command) {
+            case SessionCommand.Withdraw(ClaimId claim) -> {
+                RecipeState<?> part = state.claimsOf(claim.session()).get(claim);
+                if (part != null && belongsToProposer(claim.session())) {
+                    part.endClaim(claim, false);
+                }
             }
-        } else if (command instanceof SessionCommand.Open open) {
-            return open(open);
-        } else if (command instanceof SessionCommand.Suspect suspect) {
-            matching(session -> suspect.peer() == SessionCommand.ALL_PEERS
-                            || state.clients().nodeOf(session.peer()) == suspect.peer())
-                    .forEach(this::suspect);
-        } else if (command instanceof SessionCommand.Refute refute && belongsToProposer(refute.session())) {
-            refute(sessions.require(refute.session()), refute.suspicion());
-        } else if (command instanceof SessionCommand.Close close && belongsToProposer(close.session())) {
-            end(close.session());
-        } else if (command instanceof SessionCommand.ReleaseGone gone) {
-            releasedBy(gone).forEach(session -> end(session.id()));
+            case SessionCommand.Open open -> {
+                return open(open);
+            }
+            case SessionCommand.Suspect(int peer) ->
+                matching(session -> peer == SessionCommand.ALL_PEERS
+                                || state.clients().nodeOf(session.peer()) == peer)
+                        .forEach(this::suspect);
+            case SessionCommand.Refute(long session, long suspicion) -> {
+                if (belongsToProposer(session)) {
+                    refute(sessions.require(session), suspicion);
+                }
+            }
+            case SessionCommand.Close(long session) -> {
+                if (belongsToProposer(session)) {
+                    end(session);
+                }
+            }
+            case SessionCommand.ReleaseGone gone -> releasedBy(gone).forEach(session -> end(session.id()));
         }
-        return true;
+        return Result.TRUE;
     }
 
     /** Returns the sessions that this command would end. */
@@ -115,14 +124,14 @@ public final class Sessions extends RecipeState<SessionCommand> {
                 session.peer() == gone.peer() && session.fastRelease() && session.id() <= gone.openedThrough());
     }
 
-    private Object open(SessionCommand.Open open) {
+    private Result open(SessionCommand.Open open) {
         Refusal refusal = Checks.lease(open.leaseNanos());
         if (refusal != null) {
             return refusal;
         }
         List<Session> older = of(state.proposer());
         if (older.stream().anyMatch(session -> session.nonce() == open.nonce())) {
-            return true;
+            return Result.TRUE;
         }
         if (Peers.isClient(state.proposer()) && older.size() >= Clients.SESSIONS_MAX) {
             return Refusal.limit("this client has " + older.size() + " sessions. Wait until some have expired");
@@ -140,7 +149,7 @@ public final class Sessions extends RecipeState<SessionCommand> {
         sessions.put(id, new Session(id, state.proposer(), open.nonce(), open.leaseNanos(), open.fastRelease(), 0));
         index(sessions.require(id));
         state.markChangedClient(state.proposer());
-        return true;
+        return Result.TRUE;
     }
 
     void suspect(Session session) {

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.Tick;
 import java.util.Comparator;
 import java.util.List;
@@ -85,10 +86,10 @@ public final class Timers extends RecipeState<Tick> {
     }
 
     @Override
-    protected Object apply(Tick tick) {
+    protected Result apply(Tick tick) {
         // The core resends requests to later leaders, whose clocks have another base.
         if (tick.epoch() != new Zxid(state.zxid()).epoch()) {
-            return false;
+            return Result.FALSE;
         }
         long time = Math.max(time(), Math.min(tick.time(), TIME_MAX));
         clock.remove(lastTick());
@@ -105,7 +106,7 @@ public final class Timers extends RecipeState<Tick> {
             remove(key);
             state.part(key.part()).onTimer(key.id());
         }
-        return true;
+        return Result.TRUE;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.UpgradeCommand;
 import java.util.List;
@@ -12,8 +13,8 @@ final class Upgrade extends RecipeState<UpgradeCommand> {
     }
 
     @Override
-    protected Object apply(UpgradeCommand command) {
-        return true;
+    protected Result apply(UpgradeCommand command) {
+        return Result.TRUE;
     }
 
     @Override

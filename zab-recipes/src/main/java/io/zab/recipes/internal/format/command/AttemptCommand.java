@@ -8,7 +8,7 @@ public sealed interface AttemptCommand extends Command {
 
     /** A take by a consumer. A consumer extends its leases, so one that expires counts as a crash. */
     @Tag(1)
-    record ConsumerTake(QueueCommand.Take take) implements AttemptCommand {}
+    record ConsumerTake(QueueCommand.Take take) implements AttemptCommand, TakeCommand {}
 
     /** A nack with the cause that the message keeps if it becomes a dead letter. */
     @Tag(2)

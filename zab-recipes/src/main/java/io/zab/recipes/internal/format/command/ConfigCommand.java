@@ -53,13 +53,13 @@ public sealed interface ConfigCommand extends Command {
         }
         Refusal refusal = null;
         for (Operation operation : operations) {
-            if (operation instanceof Operation.Put put) {
-                refusal = Checks.first(refusal, Checks.name("key", put.key()), Checks.value(put.value()));
-            } else if (operation instanceof Operation.Delete delete) {
-                refusal = Checks.first(refusal, Checks.name("key", delete.key()));
-            } else if (operation instanceof Operation.IfRevision condition) {
-                refusal = Checks.first(refusal, Checks.name("key", condition.key()));
-            }
+            refusal = switch (operation) {
+                case Operation.Put put ->
+                    Checks.first(refusal, Checks.name("key", put.key()), Checks.value(put.value()));
+                case Operation.Delete(String key) -> Checks.first(refusal, Checks.name("key", key));
+                case Operation.IfRevision condition -> Checks.first(refusal, Checks.name("key", condition.key()));
+                case Operation.IfHeld _ -> refusal;
+            };
         }
         return refusal;
     }

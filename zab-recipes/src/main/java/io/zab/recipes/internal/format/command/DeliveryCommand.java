@@ -9,7 +9,7 @@ public sealed interface DeliveryCommand extends Command {
     long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     @Tag(1)
-    record Take(QueueCommand.Take take, boolean byConsumer) implements DeliveryCommand {}
+    record Take(QueueCommand.Take take, boolean byConsumer) implements DeliveryCommand, TakeCommand {}
 
     /** Makes the delivery count, and starts its lease again. */
     @Tag(2)

@@ -46,13 +46,16 @@ public sealed interface JobCommand extends Command {
     @Tag(5)
     record Control(String name, Action action) implements JobCommand {}
 
-    /** Asks the voters for their wall clocks. It changes no state. */
-    @Tag(6)
-    record AskTime(long round) implements JobCommand {}
+    /** A command that compares the voters' wall clocks. It changes no state. */
+    sealed interface Poll extends JobCommand {}
 
-    /** Reports the proposer's wall clock. It changes no state. */
+    /** Asks the voters for their wall clocks. */
+    @Tag(6)
+    record AskTime(long round) implements Poll {}
+
+    /** Reports the proposer's wall clock. */
     @Tag(7)
-    record ReportTime(long time) implements JobCommand {}
+    record ReportTime(long time) implements Poll {}
 
     /** Begins the forced release of a run. The result tells whether the run in progress has this token. */
     @Tag(8)

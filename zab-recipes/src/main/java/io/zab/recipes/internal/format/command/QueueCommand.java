@@ -20,14 +20,16 @@ public sealed interface QueueCommand extends Command {
     }
 
     @Tag(1)
-    record Offer(String queue, Bounds bounds, int priority, long delayNanos, byte[] value) implements QueueCommand {
+    record Offer(String queue, Bounds bounds, int priority, long delayNanos, byte[] value)
+            implements QueueCommand, OfferCommand {
         public Offer with(Bounds other) {
             return new Offer(queue, other, priority, delayNanos, value);
         }
     }
 
     @Tag(2)
-    record Take(ClaimId claim, String queue, Bounds bounds, long leaseNanos, boolean queues) implements QueueCommand {}
+    record Take(ClaimId claim, String queue, Bounds bounds, long leaseNanos, boolean queues)
+            implements QueueCommand, TakeCommand {}
 
     @Tag(3)
     record Ack(long id, long token) implements QueueCommand {}

@@ -30,15 +30,42 @@ public final class Threats {
         }
         byte[] bytes = new byte[record.limit() - start];
         record.get(start, bytes);
-        Command command = Records.decode(bytes);
-        if (command instanceof SessionCommand.Suspect suspect) {
-            return suspect.peer() == node || suspect.peer() == SessionCommand.ALL_PEERS;
-        } else if (command instanceof SessionCommand.ReleaseGone gone) {
-            return gone.peer() == node;
-        } else if (command instanceof SessionCommand.Open || command instanceof SessionCommand.Close) {
-            return proposer == node && !forwarded;
-        }
-        // The node may not have applied the grant yet, so it cannot know whose token this is.
-        return command instanceof LockCommand.Revoke || command instanceof JobCommand.Revoke;
+        return switch (Records.decode(bytes)) {
+            case SessionCommand.Suspect(int peer) -> peer == node || peer == SessionCommand.ALL_PEERS;
+            case SessionCommand.ReleaseGone gone -> gone.peer() == node;
+            case SessionCommand.Open _, SessionCommand.Close _ -> proposer == node && !forwarded;
+            // The node may not have applied the grant yet, so it cannot know whose token this is.
+            case LockCommand.Revoke _, JobCommand.Revoke _ -> true;
+            case SessionCommand _, LockCommand _, JobCommand _ -> false;
+            // The test of the code above skips these types. It must admit each one that has a threat.
+            case Acquire _,
+                    AheadBatch _,
+                    Announce _,
+                    AnnounceOrigin _,
+                    AttemptCommand _,
+                    BarrierCommand _,
+                    BudgetCommand _,
+                    ClientCommand _,
+                    ConfigCommand _,
+                    CounterCommand _,
+                    DeleteBatch _,
+                    DeliveryCommand _,
+                    FailWithFrames _,
+                    InstanceCommand _,
+                    KeyChange _,
+                    LatchCommand _,
+                    NamedWorkerCommand _,
+                    OwnBoundsCommand _,
+                    QueueCommand _,
+                    RetryCommand _,
+                    TakeAhead _,
+                    Tick _,
+                    TimedOfferCommand _,
+                    TracedOffer _,
+                    UnlaunchedRunCommand _,
+                    UpgradeCommand _,
+                    WorkCommand _ -> false;
+            case null -> false;
+        };
     }
 }

@@ -6,7 +6,7 @@ package io.zab.recipes.internal.format.command;
  * @param keyed has an empty key if the offer has none
  * @param time the delivery time in Unix milliseconds, or {@link #NO_TIME}
  */
-public record TracedOffer(OwnBoundsCommand.KeyedOffer keyed, long time, String trace) implements Command {
+public record TracedOffer(OwnBoundsCommand.KeyedOffer keyed, long time, String trace) implements Command, OfferCommand {
     public static final long NO_TIME = -1;
 
     /** A message is stored without a longer context. Mount version 5 depends on this value. */

@@ -147,15 +147,18 @@ final class Answers {
         Refusal denial = CommandRules.check(query, account.rights);
         if (denial != null) {
             return Source.of(question, Answer.refused(denial), () -> 0);
-        } else if (query instanceof Query.Changes changes) {
-            connection.subscriptions().onFetched(changes.name());
-            return fromStore(question, ConfigViews.changes(store(), changes));
-        } else if (query instanceof Query.Entries entries) {
-            return fromStore(question, ConfigViews.entries(store(), entries));
-        } else if (query instanceof Query.NamespaceConflict ask) {
-            return Source.of(question, node.state().applications().answer(ask, connection.id()), () -> 0);
         }
-        return Source.of(question, node.answer(query), LargeAnswer.retainedRows(node, query));
+        return switch (query) {
+            case Query.Changes changes -> {
+                connection.subscriptions().onFetched(changes.name());
+                yield fromStore(question, ConfigViews.changes(store(), changes));
+            }
+            case Query.Entries entries -> fromStore(question, ConfigViews.entries(store(), entries));
+            case Query.NamespaceConflict ask ->
+                Source.of(question, node.state().applications().answer(ask, connection.id()), () -> 0);
+            case Query.Named _, Query.Time _, Query.UsedBytes _, Query.LimitBytes _ ->
+                Source.of(question, node.answer(query), LargeAnswer.retainedRows(node, query));
+        };
     }
 
     private ConfigView store() {

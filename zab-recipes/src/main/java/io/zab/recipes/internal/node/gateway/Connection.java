@@ -15,6 +15,7 @@ import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.node.RecipeNode;
@@ -136,23 +137,25 @@ final class Connection implements Gateway.Accepted {
     private boolean handle(Frame frame, int bytes) {
         if (phase != Phase.ATTACHED) {
             return phase == Phase.HANDSHAKE && handshake.handle(frame);
-        } else if (frame instanceof Frame.Command command) {
-            return submit(command);
-        } else if (frame instanceof Frame.Refute refute) {
-            return bytes <= REFUTE_BYTES_MAX && refute(refute.record());
-        } else if (frame instanceof Frame.Barrier barrier) {
-            lastBarrier = Math.max(lastBarrier, barrier.number());
-            gateway.awaitBatchedBarrier(this);
-        } else if (frame instanceof Frame.Ask ask) {
-            return answers().ask(ask, bytes);
-        } else if (frame instanceof Frame.Subscribe subscribe) {
-            return subscriptions().add(subscribe, bytes);
-        } else if (frame instanceof Frame.Unsubscribe unsubscribe) {
-            subscriptions().remove(unsubscribe.number());
-        } else {
-            return frame instanceof Frame.Received received && answers().confirm(received.bytes());
         }
-        return true;
+        return frame instanceof Frame.FromClient sent
+                && switch (sent) {
+                    case Frame.Command command -> submit(command);
+                    case Frame.Refute(byte[] record) -> bytes <= REFUTE_BYTES_MAX && refute(record);
+                    case Frame.Barrier(long number) -> {
+                        lastBarrier = Math.max(lastBarrier, number);
+                        gateway.awaitBatchedBarrier(this);
+                        yield true;
+                    }
+                    case Frame.Ask ask -> answers().ask(ask, bytes);
+                    case Frame.Subscribe subscribe -> subscriptions().add(subscribe, bytes);
+                    case Frame.Unsubscribe(long number) -> {
+                        subscriptions().remove(number);
+                        yield true;
+                    }
+                    case Frame.Received received -> answers().confirm(received.bytes());
+                    case Frame.Hello _, Frame.Attach _ -> false;
+                };
     }
 
     int payloadBytesMax() {
@@ -187,7 +190,7 @@ final class Connection implements Gateway.Accepted {
     private boolean submit(Frame.Command frame) {
         long number = frame.number();
         int bytes = frame.record().length;
-        Object command = Records.decode(frame.record());
+        Command command = Records.decode(frame.record());
         if (command == null
                 || number <= lastCommand
                 || openCommands >= ClientCommand.WINDOW
@@ -195,17 +198,17 @@ final class Connection implements Gateway.Accepted {
             return false;
         }
         lastCommand = number;
-        CommandRules.Rule rule = CommandRules.of(command);
-        Refusal denial = rule.check().apply(command, caller().rights());
+        CommandRules.Ruling ruling = CommandRules.of(command, caller().rights());
+        Refusal denial = ruling.denial();
         if (denial != null) {
-            send(new Frame.Reply(number, Result.of(denial)));
+            send(new Frame.Reply(number, denial));
             return true;
         }
         openCommands++;
         openBytes += bytes;
         byte[] record =
                 Records.encode(new ClientCommand.Forward(id, generation, number, frame.acknowledged(), frame.record()));
-        caller().commands().add(new Admission.Proposal(record, rule.lane(), (result, failure) -> {
+        caller().commands().add(new Admission.Proposal(record, ruling.lane(), (result, failure) -> {
             explain(result, explained -> {
                 openCommands--;
                 openBytes -= bytes;
@@ -232,7 +235,7 @@ final class Connection implements Gateway.Accepted {
 
     private void reply(long number, @Nullable Object result, @Nullable Throwable failure) {
         if (result != null && !result.equals(Clients.DETACHED)) {
-            send(new Frame.Reply(number, Result.of(result)));
+            send(new Frame.Reply(number, Result.wrap(result)));
         } else if (failure instanceof OverloadedException) {
             reject(number, Frame.Rejection.OVERLOADED, failure);
         } else if (failure instanceof PayloadTooLargeException) {

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.recipes.internal.state.Inventory;
@@ -53,21 +54,21 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
     }
 
     @Override
-    protected Object apply(BarrierCommand command) {
-        if (command instanceof BarrierCommand.Leave leave) {
-            leave(leave.claim());
-            return true;
-        }
-        return arrive((BarrierCommand.Arrive) command);
+    protected Result apply(BarrierCommand command) {
+        return switch (command) {
+            case BarrierCommand.Arrive arrive -> arrive(arrive);
+            case BarrierCommand.Leave(ClaimId claim) -> leave(claim);
+        };
     }
 
-    private void leave(ClaimId claim) {
+    private Result leave(ClaimId claim) {
         if (state.mayUse(claim) && arrivals.get(claim) != null && isWaiting(claim)) {
             endClaim(claim, false);
         }
+        return Result.TRUE;
     }
 
-    private Object arrive(BarrierCommand.Arrive arrive) {
+    private Result arrive(BarrierCommand.Arrive arrive) {
         Refusal refusal = Checks.first(
                 Checks.range("the number of parties", arrive.parties(), 1, Limits.PARTIES),
                 state.checkClaim(arrive.claim(), Kind.BARRIER, arrive.name()),
@@ -86,7 +87,7 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
                 state.markChanged(claim);
             }
         }
-        return true;
+        return Result.TRUE;
     }
 
     private @Nullable Refusal checkParties(BarrierCommand.Arrive arrive) {

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.ConfigCommand;
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
 import io.zab.recipes.internal.format.config.ConfigView;
@@ -88,29 +89,31 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
     }
 
     @Override
-    protected Object apply(ConfigCommand command) {
-        if (command instanceof ConfigCommand.Commit commit) {
-            return commit(commit.session(), 0, commit.operations());
-        } else if (command instanceof ConfigCommand.Register register) {
-            return commit(
-                    register.session(),
-                    register.registration(),
-                    List.of(new Operation.Put(register.key(), register.value(), true)));
-        } else if (command instanceof ConfigCommand.Rollback rollback) {
-            return rollback(rollback);
-        }
-        ConfigCommand.Unregister unregister = (ConfigCommand.Unregister) command;
-        Version version = current(unregister.key());
-        boolean owned = version.session() != 0
-                && version.author() == state.proposer()
-                && version.registration() == unregister.registration();
-        if (owned) {
-            writes.put(unregister.key(), Version.deletion(state.zxid()));
-        }
-        return owned;
+    protected Result apply(ConfigCommand command) {
+        return switch (command) {
+            case ConfigCommand.Commit(long session, List<Operation> operations) -> commit(session, 0, operations);
+            case ConfigCommand.Register register ->
+                commit(
+                        register.session(),
+                        register.registration(),
+                        List.of(new Operation.Put(register.key(), register.value(), true)));
+            case ConfigCommand.Rollback rollback -> rollback(rollback);
+            case ConfigCommand.Unregister(String key, long registration) -> unregister(key, registration);
+        };
     }
 
-    private Object commit(long session, long registration, List<Operation> operations) {
+    private Result unregister(String key, long registration) {
+        Version version = current(key);
+        boolean owned = version.session() != 0
+                && version.author() == state.proposer()
+                && version.registration() == registration;
+        if (owned) {
+            writes.put(key, Version.deletion(state.zxid()));
+        }
+        return Result.of(owned);
+    }
+
+    private Result commit(long session, long registration, List<Operation> operations) {
         Refusal refusal = ConfigCommand.check(operations);
         if (refusal != null) {
             return refusal;
@@ -120,27 +123,25 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
         }
         for (Operation operation : operations) {
             if (!holds(operation)) {
-                return false;
+                return Result.FALSE;
             }
         }
         for (Operation operation : operations) {
-            if (operation instanceof Operation.Put put) {
-                long owner = put.ephemeral() ? session : 0;
-                writes.put(
-                        put.key(),
-                        new Version(
-                                true,
-                                put.value(),
-                                state.zxid(),
-                                state.proposer(),
-                                state.leaderTimeMillis(),
-                                owner,
-                                registration));
-            } else if (operation instanceof Operation.Delete delete
-                    && current(delete.key()).present()) {
-                writes.put(delete.key(), Version.deletion(state.zxid()));
-            } else if (operation instanceof Operation.Delete delete) {
-                writes.remove(delete.key());
+            switch (operation) {
+                case Operation.Put(String key, byte[] value, boolean ephemeral) -> {
+                    long owner = ephemeral ? session : 0;
+                    long time = state.leaderTimeMillis();
+                    writes.put(
+                            key, new Version(true, value, state.zxid(), state.proposer(), time, owner, registration));
+                }
+                case Operation.Delete(String key) -> {
+                    if (current(key).present()) {
+                        writes.put(key, Version.deletion(state.zxid()));
+                    } else {
+                        writes.remove(key);
+                    }
+                }
+                case Operation.IfRevision _, Operation.IfHeld _ -> {}
             }
         }
         refusal = checkGrowth();
@@ -148,14 +149,15 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
             writes.clear();
             return refusal;
         }
-        return writes.isEmpty() ? 0L : state.zxid();
+        return Result.of(writes.isEmpty() ? 0 : state.zxid());
     }
 
     private boolean holds(Operation operation) {
-        if (operation instanceof Operation.IfRevision condition) {
-            return current(condition.key()).revision() == condition.revision();
-        }
-        return !(operation instanceof Operation.IfHeld held) || state.isHeld(held.claim(), held.item(), held.token());
+        return switch (operation) {
+            case Operation.IfRevision(String key, long revision) -> current(key).revision() == revision;
+            case Operation.IfHeld held -> state.isHeld(held.claim(), held.item(), held.token());
+            case Operation.Put _, Operation.Delete _ -> true;
+        };
     }
 
     private @Nullable Refusal checkGrowth() {
@@ -212,7 +214,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
         }
     }
 
-    private Object rollback(ConfigCommand.Rollback rollback) {
+    private Result rollback(ConfigCommand.Rollback rollback) {
         KeyHistory history = keys.get(rollback.key());
         for (Version version : history == null ? List.<Version>of() : history.versions()) {
             if (version.present() && version.revision() == rollback.toRevision()) {

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.CounterCommand;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
@@ -33,7 +34,7 @@ public final class CounterState extends RecipeState<CounterCommand> implements R
     }
 
     @Override
-    protected Object apply(CounterCommand command) {
+    protected Result apply(CounterCommand command) {
         String name = command.name();
         long value = valueOf(name);
         Refusal refusal = Checks.first(
@@ -41,19 +42,24 @@ public final class CounterState extends RecipeState<CounterCommand> implements R
         if (refusal != null) {
             return refusal;
         }
-        if (command instanceof CounterCommand.CompareAndSet swap) {
-            if (value == swap.expected()) {
-                set(name, swap.value());
+        return switch (command) {
+            case CounterCommand.Add add -> add(name, value, add.delta());
+            case CounterCommand.CompareAndSet swap -> {
+                if (value == swap.expected()) {
+                    set(name, swap.value());
+                }
+                yield Result.of(value == swap.expected());
             }
-            return value == swap.expected();
-        }
-        long delta = ((CounterCommand.Add) command).delta();
+        };
+    }
+
+    private Result add(String name, long value, long delta) {
         if (delta > 0 ? value > Long.MAX_VALUE - delta : value < Long.MIN_VALUE - delta) {
             return Refusal.limit(Kind.COUNTER.named(name) + " is " + value + ", and adding " + delta
                     + " would overflow. Reset it with compareAndSet");
         }
         set(name, value + delta);
-        return value + delta;
+        return Result.of(value + delta);
     }
 
     private void set(String name, long value) {

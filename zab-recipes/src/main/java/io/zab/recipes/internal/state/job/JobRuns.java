@@ -7,6 +7,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.StartedOccurrences;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -76,32 +77,32 @@ final class JobRuns {
                 : null;
     }
 
-    Object plan(JobCommand.Plan plan) {
+    Result plan(JobCommand.Plan plan) {
         Refusal refusal = checkNext(plan.next());
         if (refusal != null) {
             return refusal;
         }
         Runner runner = entitled(plan.runner(), plan.revision());
         if (runner == null) {
-            return false;
+            return Result.FALSE;
         }
         JobRow job = jobs.require(runner.name());
         jobs.put(runner.name(), job.withAgenda(state.zxid(), job.agenda().withNext(runner.schedule(), plan.next())));
-        return true;
+        return Result.TRUE;
     }
 
-    Object start(JobCommand.Start start) {
+    Result start(JobCommand.Start start) {
         Refusal refusal = Checks.first(checkTime(start.time()), checkTime(start.occurrence()), checkNext(start.next()));
         if (refusal != null) {
             return refusal;
         }
         Runner runner = entitled(start.runner(), start.revision());
         if (runner == null) {
-            return false;
+            return Result.FALSE;
         }
         JobRow job = jobs.require(runner.name());
         if (job.current().exists() || !mayStart(job, start)) {
-            return false;
+            return Result.FALSE;
         }
         JobRow.Agenda agenda = job.agenda();
         StartedOccurrences started = job.started();
@@ -122,7 +123,7 @@ final class JobRuns {
             }
         };
         jobs.put(runner.name(), new JobRow(state.zxid(), job.schedules(), agenda, started, run, job.past()));
-        return true;
+        return Result.TRUE;
     }
 
     private static boolean mayStart(JobRow job, JobCommand.Start start) {
@@ -138,7 +139,7 @@ final class JobRuns {
                 start.runner(), state.proposer(), state.zxid(), occurrence, start.time(), attempt, triggered);
     }
 
-    Object finish(JobCommand.Finish finish) {
+    Result finish(JobCommand.Finish finish) {
         Refusal refusal = Checks.first(
                 checkTime(finish.time()),
                 Checks.range("the length of the failure", finish.failure().length(), 0, FailureText.CHARS_MAX));
@@ -149,10 +150,10 @@ final class JobRuns {
         if (runner == null
                 || !state.sessions().belongsToProposer(finish.runner().session())
                 || !isHeld(finish.runner(), finish.token())) {
-            return false;
+            return Result.FALSE;
         }
         endRun(runner.name(), finish.outcome(), finish.time(), finish.failure());
-        return true;
+        return Result.TRUE;
     }
 
     boolean revoke(String name, long token) {

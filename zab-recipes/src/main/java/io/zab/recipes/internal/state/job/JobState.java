@@ -12,6 +12,7 @@ import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.StatusView;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.JobCommand;
@@ -46,7 +47,7 @@ public final class JobState extends RecipeState<JobCommand> {
     final JobOwners owners;
     final JobRuns runs;
     private final List<Table<?, ?>> tables;
-    private @Nullable JobCommand timeCommand;
+    private JobCommand.@Nullable Poll timeCommand;
 
     public JobState(ReplicatedState state) {
         super(state, JobCommand.class);
@@ -126,9 +127,8 @@ public final class JobState extends RecipeState<JobCommand> {
     }
 
     /** Returns the last command about wall clocks, once. */
-    @Nullable
-    public JobCommand takeTimeCommand() {
-        JobCommand command = timeCommand;
+    public JobCommand.@Nullable Poll takeTimeCommand() {
+        JobCommand.Poll command = timeCommand;
         timeCommand = null;
         return command;
     }
@@ -136,25 +136,22 @@ public final class JobState extends RecipeState<JobCommand> {
     // ---- Commands
 
     @Override
-    protected Object apply(JobCommand command) {
-        if (command instanceof JobCommand.Join join) {
-            return join(join);
-        } else if (command instanceof JobCommand.Plan plan) {
-            return runs.plan(plan);
-        } else if (command instanceof JobCommand.Start start) {
-            return runs.start(start);
-        } else if (command instanceof JobCommand.Finish finish) {
-            return finish(finish);
-        } else if (command instanceof JobCommand.Control control) {
-            return control(control.name(), control.action());
-        } else if (command instanceof JobCommand.Revoke revoke) {
-            return runs.revoke(revoke.name(), revoke.token());
-        }
-        timeCommand = command;
-        return true;
+    protected Result apply(JobCommand command) {
+        return switch (command) {
+            case JobCommand.Join join -> join(join);
+            case JobCommand.Plan plan -> runs.plan(plan);
+            case JobCommand.Start start -> runs.start(start);
+            case JobCommand.Finish finish -> finish(finish);
+            case JobCommand.Control(String name, JobCommand.Action action) -> control(name, action);
+            case JobCommand.Revoke(String name, long token) -> Result.of(runs.revoke(name, token));
+            case JobCommand.Poll poll -> {
+                timeCommand = poll;
+                yield Result.TRUE;
+            }
+        };
     }
 
-    private Object join(JobCommand.Join join) {
+    private Result join(JobCommand.Join join) {
         String name = join.name();
         JobRow old = jobs.get(name);
         JobRow job = withSchedule(old == null ? JobRow.NEW : old, join.schedule());
@@ -186,7 +183,7 @@ public final class JobState extends RecipeState<JobCommand> {
         if (!known || !inForce.equals(runners.scheduleInForce(name, job))) {
             put(name, job);
         }
-        return true;
+        return Result.TRUE;
     }
 
     private static JobRow withSchedule(JobRow job, String schedule) {
@@ -200,15 +197,15 @@ public final class JobState extends RecipeState<JobCommand> {
     }
 
     /** Records the end of a run, and dismisses its runner if the job has gained another owner meanwhile. */
-    private Object finish(JobCommand.Finish finish) {
-        Object result = runs.finish(finish);
-        if (result.equals(true)) {
+    private Result finish(JobCommand.Finish finish) {
+        Result result = runs.finish(finish);
+        if (result.equals(Result.TRUE)) {
             dismissIfForeign(finish.runner());
         }
         return result;
     }
 
-    private Object control(String name, JobCommand.Action action) {
+    private Result control(String name, JobCommand.Action action) {
         JobRow job = jobs.get(name);
         if (job == null) {
             job = JobRow.NEW;
@@ -239,11 +236,11 @@ public final class JobState extends RecipeState<JobCommand> {
                 jobs.remove(name);
                 owners.remove(name);
                 runs.unlaunched.forget(name, run -> true);
-                return true;
+                return Result.TRUE;
             }
         }
         put(name, job.withAgenda(state.zxid(), agenda));
-        return true;
+        return Result.TRUE;
     }
 
     void put(String name, JobRow job) {

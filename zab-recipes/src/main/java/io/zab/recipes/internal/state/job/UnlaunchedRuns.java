@@ -5,6 +5,7 @@ import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -59,10 +60,11 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
     }
 
     @Override
-    protected Object apply(UnlaunchedRunCommand command) {
-        return command instanceof UnlaunchedRunCommand.GiveBack back
-                ? giveBack(back)
-                : reclaim((UnlaunchedRunCommand.Reclaim) command);
+    protected Result apply(UnlaunchedRunCommand command) {
+        return switch (command) {
+            case UnlaunchedRunCommand.GiveBack back -> Result.of(giveBack(back));
+            case UnlaunchedRunCommand.Reclaim reclaim -> reclaim(reclaim);
+        };
     }
 
     private boolean giveBack(UnlaunchedRunCommand.GiveBack back) {
@@ -98,7 +100,7 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
                 && run.token() <= back.lastToken();
     }
 
-    private Object reclaim(UnlaunchedRunCommand.Reclaim reclaim) {
+    private Result reclaim(UnlaunchedRunCommand.Reclaim reclaim) {
         Refusal refusal = JobRuns.checkTime(reclaim.time());
         if (refusal != null) {
             return refusal;
@@ -106,11 +108,11 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
         JobRunners.Runner runner = runs.entitled(reclaim.runner(), reclaim.revision());
         JobRow job = runner == null ? null : jobs.job(runner.name());
         if (runner == null || job == null || job.current().exists()) {
-            return false;
+            return Result.FALSE;
         }
         JobRow.Run run = next(runner.name(), job);
         if (run == null || run.token() != reclaim.token()) {
-            return false;
+            return Result.FALSE;
         }
         forget(runner.name(), run::equals);
         JobRow.Run claimed = new JobRow.Run(
@@ -122,7 +124,7 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
                 run.attempt(),
                 run.triggered());
         runs.setCurrent(runner.name(), reclaim.skip() ? JobRow.Run.NONE : claimed);
-        return true;
+        return Result.TRUE;
     }
 
     /** Remembers a run that ends with its runner, whose process may yet give it back. */

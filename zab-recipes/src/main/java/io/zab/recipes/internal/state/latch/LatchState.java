@@ -3,11 +3,13 @@ package io.zab.recipes.internal.state.latch;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
@@ -54,14 +56,13 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
         return openedAt == state.zxid() ? opened : null;
     }
 
-    /** Returns the number of missing participants, or a {@link Refusal}. */
-    public Object remaining(String name, int count) {
+    /** Returns the number of missing participants, or a refusal. */
+    public Answer remaining(String name, int count) {
         Refusal refusal = check(name, count);
         Progress progress = latches.get(name);
-        if (refusal != null) {
-            return refusal;
-        }
-        return progress == null ? count : count - progress.arrived();
+        return refusal != null
+                ? Answer.refused(refusal)
+                : Answer.of(progress == null ? count : count - progress.arrived());
     }
 
     private @Nullable Refusal check(String name, int count) {
@@ -74,22 +75,23 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
     }
 
     @Override
-    protected Object apply(LatchCommand command) {
-        return command instanceof LatchCommand.Delete delete
-                ? delete(delete.name())
-                : countDown((LatchCommand.CountDown) command);
+    protected Result apply(LatchCommand command) {
+        return switch (command) {
+            case LatchCommand.CountDown countDown -> countDown(countDown);
+            case LatchCommand.Delete(String name) -> delete(name);
+        };
     }
 
-    private Object delete(String name) {
+    private Result delete(String name) {
         Refusal refusal = state.checkName(Kind.LATCH, name);
         if (refusal != null) {
             return refusal;
         }
         forgetParticipants(name);
-        return latches.remove(name) != null;
+        return Result.of(latches.remove(name) != null);
     }
 
-    private Object countDown(LatchCommand.CountDown countDown) {
+    private Result countDown(LatchCommand.CountDown countDown) {
         String name = countDown.name();
         Refusal refusal =
                 Checks.first(check(name, countDown.count()), Checks.name("participant", countDown.participant()));
@@ -100,7 +102,7 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
         int arrived = progress == null ? 0 : progress.arrived();
         Participant participant = new Participant(name, countDown.participant());
         if (arrived == countDown.count() || participants.get(participant) != null) {
-            return true;
+            return Result.TRUE;
         }
         refusal = state.checkMemory(name, Charges.ofRow(name) + Charges.ofRow(name + participant.name()));
         if (refusal != null) {
@@ -113,7 +115,7 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
             opened = name;
             openedAt = state.zxid();
         }
-        return true;
+        return Result.TRUE;
     }
 
     private void forgetParticipants(String latch) {
@@ -144,6 +146,6 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
                     int rows = progress.arrived() < progress.count() ? 1 + progress.arrived() : 1;
                     return new Inventory.Item(name, 0, rows * bytes, true);
                 }),
-                (name, id) -> delete(name).equals(true));
+                (name, id) -> delete(name).equals(Result.TRUE));
     }
 }

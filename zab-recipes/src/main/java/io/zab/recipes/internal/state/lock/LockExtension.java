@@ -7,6 +7,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.Acquire;
 import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.state.RecipeState;
@@ -56,11 +57,14 @@ public final class LockExtension extends RecipeState<LockCommand> {
     }
 
     @Override
-    protected Object apply(LockCommand command) {
-        return command instanceof LockCommand.Revoke revoke ? revoke(revoke) : campaign((LockCommand.Campaign) command);
+    protected Result apply(LockCommand command) {
+        return switch (command) {
+            case LockCommand.Revoke revoke -> revoke(revoke);
+            case LockCommand.Campaign campaign -> campaign(campaign);
+        };
     }
 
-    private Object revoke(LockCommand.Revoke revoke) {
+    private Result revoke(LockCommand.Revoke revoke) {
         Refusal refusal = state.checkName(revoke.kind(), revoke.name());
         if (refusal != null) {
             return refusal;
@@ -75,7 +79,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
                 state.markChanged(claim);
             }
         }
-        return !holders.isEmpty() || locks.lingering().revoke(revoke.name(), revoke.token());
+        return Result.of(!holders.isEmpty() || locks.lingering().revoke(revoke.name(), revoke.token()));
     }
 
     /** Returns how long the cluster waits for the node of a revoked hold. */
@@ -85,7 +89,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
         return lease + lease / 4;
     }
 
-    private Object campaign(LockCommand.Campaign campaign) {
+    private Result campaign(LockCommand.Campaign campaign) {
         long bytes = charge(campaign.payload()) + 2 * Charges.ofRow(campaign.name());
         long quotaBytes = campaign.payload().length > SMALL_PAYLOAD_BYTES ? bytes : 0;
         Refusal refusal = Checks.first(
@@ -95,7 +99,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
         if (refusal != null) {
             return refusal;
         }
-        Object result = locks.apply(new Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
+        Result result = locks.apply(new Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
         if (!(result instanceof Refusal)) {
             payloads.put(state.zxid(), campaign.payload());
             state.chargeReserved(campaign.name(), charge(campaign.payload()));

@@ -10,6 +10,7 @@ import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.Acquire;
 import io.zab.recipes.internal.state.Inventory;
@@ -186,13 +187,13 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     }
 
     @Override
-    protected Object apply(Acquire acquire) {
+    protected Result apply(Acquire acquire) {
         Refusal refusal = check(acquire);
         if (refusal != null) {
             return refusal;
         }
         if (!acquire.queues() && !isAvailable(acquire)) {
-            return false;
+            return Result.FALSE;
         }
         if (!acquire.queues() && !state.sessions().isEligible(acquire.claim())) {
             return Refusal.SESSION_SUSPECTED;
@@ -202,7 +203,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
         requests.put(acquire.claim(), request);
         index(acquire.claim(), request);
         changed.add(acquire.name());
-        return true;
+        return Result.TRUE;
     }
 
     private @Nullable Refusal check(Acquire acquire) {

@@ -4,8 +4,7 @@ import io.zab.Codec;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.format.command.AttemptCommand;
-import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -39,21 +38,20 @@ public final class AheadTakes extends RecipeState<TakeAhead> {
         state.addOverhead(heldInCrash, AttemptState.CRASH_ROW_BYTES);
     }
 
-    /** A message is ready only while no waiting take may have it, so this take gets the one that is checked here. */
     @Override
-    protected Object apply(TakeAhead take) {
-        boolean inherits = queues.inherits(take.bounds());
-        Bounds bounds = inherits ? queues.inheritedBounds(take.queue()) : take.bounds();
-        QueueIndex index = queues.indexOf(take.queue());
-        if ((inherits && DeliveryLimits.appliesTo(bounds)) || !index.hasReady() || !isEligible(index.nextReady())) {
-            return false;
-        }
-        Object result = queues.attempts.apply(new AttemptCommand.ConsumerTake(take.asTake(bounds)));
-        if (result.equals(true)) {
-            takes.put(take.claim(), new Row(take.queue(), false));
-            index.countAhead(take.claim(), 1);
-        }
-        return result;
+    protected Result apply(TakeAhead take) {
+        return queues.take(take);
+    }
+
+    /** A message is ready only while no waiting take may have it, so a take gets the one that is checked here. */
+    boolean mayTakeNext(String queue) {
+        QueueIndex index = queues.indexOf(queue);
+        return index.hasReady() && isEligible(index.nextReady());
+    }
+
+    void onTaken(ClaimId take, String queue) {
+        takes.put(take, new Row(queue, false));
+        queues.indexOf(queue).countAhead(take, 1);
     }
 
     private boolean isEligible(long id) {

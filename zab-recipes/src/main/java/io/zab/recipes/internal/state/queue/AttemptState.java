@@ -5,6 +5,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.AttemptCommand;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -73,21 +74,16 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     }
 
     @Override
-    protected Object apply(AttemptCommand command) {
-        if (command instanceof AttemptCommand.ConsumerTake take) {
-            Object result = queues.take(take.take(), false);
-            if (result.equals(true)) {
-                consumerTakes.put(take.take().claim(), 0L);
-            }
-            return result;
-        } else if (command instanceof AttemptCommand.Fail fail) {
-            return queues.nack(fail.nack(), FailureText.of(fail.cause()));
-        }
-        AttemptCommand.Lose lose = (AttemptCommand.Lose) command;
-        return queues.ifLeased(lose.id(), lose.token(), null, message -> {
-            queues.ahead.onBegun(message.taker());
-            queues.crashAttempt(lose.id());
-        });
+    protected Result apply(AttemptCommand command) {
+        return switch (command) {
+            case AttemptCommand.ConsumerTake take -> queues.take(take);
+            case AttemptCommand.Fail(var nack, String cause) -> queues.nack(nack, FailureText.of(cause));
+            case AttemptCommand.Lose(long id, long token) ->
+                queues.ifLeased(id, token, null, message -> {
+                    queues.ahead.onBegun(message.taker());
+                    queues.crashAttempt(id);
+                });
+        };
     }
 
     // ---- Queries
@@ -141,6 +137,10 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     }
 
     // ---- Transitions
+
+    void onConsumerTake(ClaimId take) {
+        consumerTakes.put(take, 0L);
+    }
 
     void onLeased(long id, Message leased) {
         if (isIsolated(id)) {

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.state.queue;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.state.RecipeState;
@@ -30,16 +30,17 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
     }
 
     @Override
-    protected Object apply(DeliveryCommand command) {
-        if (command instanceof DeliveryCommand.Take take) {
-            return queues.inherits(take.take().bounds())
-                    ? takeInheriting(take.take(), take.byConsumer())
-                    : take(take.take(), take.byConsumer(), true);
-        }
-        QueueCommand.Extend lease = ((DeliveryCommand.Begin) command).lease();
-        Object result = queues.apply(lease);
+    protected Result apply(DeliveryCommand command) {
+        return switch (command) {
+            case DeliveryCommand.Take take -> queues.take(take);
+            case DeliveryCommand.Begin(QueueCommand.Extend lease) -> begin(lease);
+        };
+    }
+
+    private Result begin(QueueCommand.Extend lease) {
+        Result result = queues.apply(lease);
         Message message = queues.messages().get(lease.id());
-        if (result.equals(true) && message != null) {
+        if (result.equals(Result.TRUE) && message != null) {
             queues.ahead.onBegun(message.taker());
             if (covers(message)) {
                 takes.put(message.taker(), new Row(true));
@@ -48,30 +49,8 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
         return result;
     }
 
-    /** Decides for a client what {@code QueueRequests} decides on a node, which knows the queue's bounds. */
-    private Object takeInheriting(QueueCommand.Take take, boolean byConsumer) {
-        QueueCommand.Bounds bounds = queues.inheritedBounds(take.queue());
-        boolean limited = appliesTo(bounds);
-        long leaseNanos =
-                limited && !byConsumer ? Math.max(take.leaseNanos(), DeliveryCommand.BEGIN_NANOS) : take.leaseNanos();
-        return take(
-                new QueueCommand.Take(take.claim(), take.queue(), bounds, leaseNanos, take.queues()),
-                byConsumer,
-                limited);
-    }
-
-    /** Returns whether crashes count as attempts for a take that inherits these bounds. */
-    static boolean appliesTo(QueueCommand.Bounds inherited) {
-        return inherited.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();
-    }
-
-    private Object take(QueueCommand.Take take, boolean byConsumer, boolean limited) {
-        Object result =
-                byConsumer ? queues.attempts.apply(new AttemptCommand.ConsumerTake(take)) : queues.take(take, false);
-        if (limited && result.equals(true)) {
-            takes.put(take.claim(), new Row(false));
-        }
-        return result;
+    void onTaken(ClaimId take) {
+        takes.put(take, new Row(false));
     }
 
     boolean covers(Message leased) {

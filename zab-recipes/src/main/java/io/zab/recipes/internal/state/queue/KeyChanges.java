@@ -3,12 +3,15 @@ package io.zab.recipes.internal.state.queue;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cancels and reschedules messages by their offer keys. A part of mount version 5.
@@ -25,33 +28,47 @@ final class KeyChanges extends RecipeState<KeyChange> {
     }
 
     @Override
-    protected Object apply(KeyChange change) {
-        long delayNanos = change instanceof KeyChange.Delay delay ? delay.delayNanos() : 0;
-        Refusal refusal = Checks.delay("delay", delayNanos);
-        if (refusal != null) {
-            return refusal;
-        }
+    protected Result apply(KeyChange change) {
+        return switch (change) {
+            case KeyChange.Cancel _ -> change(change, null);
+            case KeyChange.DeliverAt timed -> change(change, (id, _) -> hold(id, timed.time()));
+            case KeyChange.Delay delay -> {
+                long delayNanos = delay.delayNanos();
+                Refusal refusal = Checks.delay("delay", delayNanos);
+                yield refusal != null ? refusal : change(change, (id, message) -> delay(id, message, delayNanos));
+            }
+        };
+    }
+
+    /** @param reschedule null to cancel the message */
+    private Result change(KeyChange change, @Nullable BiConsumer<Long, Message> reschedule) {
         Long id = queues.extension().keysOf(change.queue()).get(change.key());
         if (id == null) {
-            return false;
+            return Result.FALSE;
         }
         Message message = queues.messages().get(id);
-        if (change instanceof KeyChange.Cancel
+        if (reschedule == null
                 || message == null
                 || message.status() == Message.Status.LEASED
                 || message.status() == Message.Status.DEAD) {
             queues.extension().release(id);
-            return queues.cancel(change.queue(), id);
+            return Result.of(queues.cancel(change.queue(), id));
         }
-        if (change instanceof KeyChange.DeliverAt timed) {
-            queues.notes.whileDelaying(id, timed.time(), () -> queues.timedOffers.hold(id, timed.time()));
-        } else if (delayNanos > 0) {
+        reschedule.accept(id, message);
+        return Result.TRUE;
+    }
+
+    private void hold(long id, long time) {
+        queues.notes.whileDelaying(id, time, () -> queues.timedOffers.hold(id, time));
+    }
+
+    private void delay(long id, Message message, long delayNanos) {
+        if (delayNanos > 0) {
             long due = state.leaderTimeMillis() + TimeUnit.NANOSECONDS.toMillis(delayNanos);
             queues.notes.whileDelaying(id, due, () -> queues.requeue(id, message.attempts(), delayNanos));
         } else {
             queues.setStatus(id, Message.Status.READY);
         }
-        return true;
     }
 
     @Override

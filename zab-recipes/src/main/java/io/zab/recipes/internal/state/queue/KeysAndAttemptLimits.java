@@ -6,6 +6,8 @@ import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.command.OfferCommand;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
@@ -14,6 +16,7 @@ import io.zab.recipes.internal.state.Table;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What mount version 2 adds to the queues' state: offer keys, and the attempt limits of takes. A key has a timer once
@@ -66,24 +69,22 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     }
 
     @Override
-    protected Object apply(OwnBoundsCommand command) {
-        if (command instanceof OwnBoundsCommand.Offer offer) {
-            return queues.offer(offer.offer(), false, 0);
-        } else if (command instanceof OwnBoundsCommand.KeyedOffer offer) {
-            return offerOnce(offer);
-        } else if (command instanceof OwnBoundsCommand.Take take) {
-            return queues.take(take.take(), false);
-        }
-        OwnBoundsCommand.Cancel cancel = (OwnBoundsCommand.Cancel) command;
-        return queues.cancel(cancel.queue(), cancel.id());
+    protected Result apply(OwnBoundsCommand command) {
+        return switch (command) {
+            case OfferCommand offer -> queues.offer(offer);
+            case OwnBoundsCommand.Take take -> queues.take(take);
+            case OwnBoundsCommand.Cancel(String queue, long id) -> Result.of(queues.cancel(queue, id));
+        };
     }
 
-    private Object offerOnce(OwnBoundsCommand.KeyedOffer keyed) {
+    /** Returns the result of an offer whose key is a repeat or is refused; null if the offer may add its message. */
+    @Nullable
+    Result settle(OwnBoundsCommand.KeyedOffer keyed) {
         String queue = keyed.offer().queue();
         Map<String, Long> known = keysOf(queue);
         Long first = known.get(keyed.key());
         if (first != null && !isReleased(first)) {
-            return first;
+            return Result.of(first);
         }
         Refusal refusal = OwnBoundsCommand.checkKey(keyed.key(), keyed.retentionNanos());
         if (refusal != null) {
@@ -97,16 +98,17 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
             queues.listener.onFull(queue, full);
             return full;
         }
-        Object result = queues.offer(keyed.offer(), false, Charges.ofOfferKey(queue, keyed.key()));
-        if (result instanceof Long id) {
-            if (first != null) {
-                forget(first);
-            }
-            OfferKey row = new OfferKey(queue, keyed.key(), keyed.retentionNanos());
-            keys.put(id, row);
-            index(id, row);
+        return null;
+    }
+
+    void onOffered(long id, OwnBoundsCommand.KeyedOffer keyed) {
+        OfferKey row = new OfferKey(keyed.offer().queue(), keyed.key(), keyed.retentionNanos());
+        Long released = keysOf(row.queue()).get(row.key());
+        if (released != null) {
+            forget(released);
         }
-        return result;
+        keys.put(id, row);
+        index(id, row);
     }
 
     private void index(long id, OfferKey row) {

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -41,10 +42,10 @@ public final class MessageHistory extends RecipeState<FailWithFrames> {
     }
 
     @Override
-    protected Object apply(FailWithFrames command) {
-        Object result = queues.attempts.apply(command.fail());
+    protected Result apply(FailWithFrames command) {
+        Result result = queues.attempts.apply(command.fail());
         long id = command.fail().nack().id();
-        if (result.equals(true)) {
+        if (result.equals(Result.TRUE)) {
             String frames = command.frames().stream()
                     .limit(FailureText.FRAMES_MAX)
                     .map(FailureText::of)

@@ -4,7 +4,7 @@ import io.zab.Codec;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -52,25 +52,17 @@ public final class MessageTraces extends RecipeState<TracedOffer> implements Rec
     }
 
     @Override
-    protected Object apply(TracedOffer traced) {
-        OwnBoundsCommand.KeyedOffer keyed = traced.keyed();
-        Object result = keyed.key().isEmpty()
-                ? queues.offer(keyed.offer(), false, 0)
-                : queues.extension().apply(keyed);
-        Long id = state.zxid();
-        if (!result.equals(id)) {
-            return result; // A refused offer and a repeated key have added no message.
+    protected Result apply(TracedOffer offer) {
+        return queues.offer(offer);
+    }
+
+    void onOffered(long id, String queue, String trace) {
+        Row row = new Row(queue, trace);
+        if (trace.length() <= TracedOffer.TRACE_CHARS_MAX && state.checkMemory(queue, row.charge()) == null) {
+            Long key = id; // The table and the index share one box.
+            traces.put(key, row.compact());
+            index(key, row);
         }
-        if (traced.time() != TracedOffer.NO_TIME) {
-            queues.timedOffers.hold(id, traced.time());
-        }
-        Row row = new Row(keyed.offer().queue(), traced.trace());
-        if (row.trace().length() <= TracedOffer.TRACE_CHARS_MAX
-                && state.checkMemory(row.queue(), row.charge()) == null) {
-            traces.put(id, row.compact());
-            index(id, row);
-        }
-        return result;
     }
 
     private void index(Long id, Row row) {

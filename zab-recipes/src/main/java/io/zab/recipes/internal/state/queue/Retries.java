@@ -3,6 +3,7 @@ package io.zab.recipes.internal.state.queue;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.RetryCommand;
@@ -21,10 +22,11 @@ final class Retries extends RecipeState<RetryCommand> {
     }
 
     @Override
-    protected Object apply(RetryCommand command) {
-        return command instanceof RetryCommand.RetryNow retry
-                ? retryNow(retry)
-                : clear((RetryCommand.ClearDead) command);
+    protected Result apply(RetryCommand command) {
+        return switch (command) {
+            case RetryCommand.RetryNow retry -> Result.of(retryNow(retry));
+            case RetryCommand.ClearDead batch -> clear(batch);
+        };
     }
 
     private boolean retryNow(RetryCommand.RetryNow retry) {
@@ -36,7 +38,7 @@ final class Retries extends RecipeState<RetryCommand> {
         return waits;
     }
 
-    private Object clear(RetryCommand.ClearDead batch) {
+    private Result clear(RetryCommand.ClearDead batch) {
         Refusal refusal = Checks.range("the number of ids", batch.ids().size(), 0, DeleteBatch.TARGETS_MAX);
         if (refusal != null) {
             return refusal;
@@ -47,9 +49,9 @@ final class Retries extends RecipeState<RetryCommand> {
             QueueCommand one = batch.redrive()
                     ? new QueueCommand.Redrive(batch.queue(), id)
                     : new QueueCommand.Discard(batch.queue(), id);
-            count += before.wasDeadAt(id, batch.seen()) && queues.apply(one).equals(true) ? 1 : 0;
+            count += before.wasDeadAt(id, batch.seen()) && queues.apply(one).equals(Result.TRUE) ? 1 : 0;
         }
-        return count;
+        return Result.of(count);
     }
 
     @Override

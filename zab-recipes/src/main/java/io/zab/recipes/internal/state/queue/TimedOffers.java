@@ -3,6 +3,8 @@ package io.zab.recipes.internal.state.queue;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.command.OfferCommand;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -43,28 +45,20 @@ public final class TimedOffers extends RecipeState<TimedOfferCommand> {
     }
 
     @Override
-    protected Object apply(TimedOfferCommand command) {
-        if (command instanceof TimedOfferCommand.Offer timed) {
-            return holdUntil(timed.time(), queues.offer(timed.offer(), false, 0));
-        } else if (command instanceof TimedOfferCommand.KeyedOffer timed) {
-            return holdUntil(timed.time(), queues.extension().apply(timed.offer()));
-        }
-        long time = ((TimedOfferCommand.Release) command).time();
+    protected Result apply(TimedOfferCommand command) {
+        return switch (command) {
+            case OfferCommand offer -> queues.offer(offer);
+            case TimedOfferCommand.Release(long time) -> release(time);
+        };
+    }
+
+    private Result release(long time) {
         for (int i = 0; i < RELEASES_PER_RECORD && !pending.isEmpty() && nextTime() <= time; i++) {
             long id = pending.first().id();
             forget(id);
             queues.setStatus(id, Message.Status.READY);
         }
-        return true;
-    }
-
-    /** A refused offer and a repeated key have added no message. */
-    private Object holdUntil(long time, Object offerResult) {
-        long id = state.zxid();
-        if (offerResult.equals(id)) {
-            hold(id, time);
-        }
-        return offerResult;
+        return Result.TRUE;
     }
 
     /** Delays a message that is not leased, in place of its earlier delay or time. */

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.state.RecipeState;
@@ -111,20 +112,21 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
     // ---- Changes
 
     @Override
-    protected Object apply(NamedWorkerCommand command) {
-        return command instanceof NamedWorkerCommand.JoinAs joinAs
-                ? join(joinAs)
-                : retire((NamedWorkerCommand.Retire) command);
+    protected Result apply(NamedWorkerCommand command) {
+        return switch (command) {
+            case NamedWorkerCommand.JoinAs joinAs -> join(joinAs);
+            case NamedWorkerCommand.Retire retire -> retire(retire);
+        };
     }
 
-    private Object join(NamedWorkerCommand.JoinAs command) {
+    private Result join(NamedWorkerCommand.JoinAs command) {
         WorkCommand.Join join = command.join();
         Name name = new Name(join.group(), command.worker());
         Refusal refusal = Checks.first(
                 Checks.name("worker name", command.worker()),
                 Checks.delay("grace period", command.graceNanos()),
                 state.checkReserve(join.group(), charge(name) + 2 * Charges.ofRow(join.group())));
-        Object result = refusal != null ? refusal : work.apply(join);
+        Result result = refusal != null ? refusal : work.apply(join);
         if (!(result instanceof Refusal)) {
             Named row = new Named(name, command.graceNanos(), state.zxid());
             named.put(join.claim(), row);
@@ -134,7 +136,7 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
         return result;
     }
 
-    private Object retire(NamedWorkerCommand.Retire retire) {
+    private Result retire(NamedWorkerCommand.Retire retire) {
         Refusal refusal = Checks.first(
                 state.checkName(Kind.WORK_GROUP, retire.group()), Checks.name("worker name", retire.worker()));
         if (refusal != null) {
@@ -145,7 +147,7 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
             named.put(claim, new Named(name, 0, named.require(claim).order()));
         }
         endAbsence(name);
-        return true;
+        return Result.TRUE;
     }
 
     void setHome(long item, @Nullable String worker) {

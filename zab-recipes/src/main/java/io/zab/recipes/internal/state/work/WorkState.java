@@ -10,6 +10,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.format.command.WorkCommand.Settings;
@@ -180,24 +181,21 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
     // ---- Commands
 
     @Override
-    protected Object apply(WorkCommand command) {
-        if (command instanceof WorkCommand.Put put) {
-            return put(put);
-        } else if (command instanceof WorkCommand.Join join) {
-            return join(join);
-        } else if (command instanceof WorkCommand.Remove remove) {
-            return remove(remove);
-        } else if (command instanceof WorkCommand.Report report) {
-            report(report);
-        } else if (command instanceof WorkCommand.Release release) {
-            release(release);
-        } else if (command instanceof WorkCommand.Plan plan) {
-            plan.moves().forEach(this::move);
-        }
-        return true;
+    protected Result apply(WorkCommand command) {
+        return switch (command) {
+            case WorkCommand.Put put -> put(put);
+            case WorkCommand.Join join -> join(join);
+            case WorkCommand.Remove remove -> remove(remove);
+            case WorkCommand.Report report -> report(report);
+            case WorkCommand.Release release -> release(release);
+            case WorkCommand.Plan(List<WorkCommand.Move> moves) -> {
+                moves.forEach(this::move);
+                yield Result.TRUE;
+            }
+        };
     }
 
-    private Object put(WorkCommand.Put put) {
+    private Result put(WorkCommand.Put put) {
         long id = idOf(put.group(), put.item());
         Refusal refusal = Checks.first(
                 state.checkName(Kind.WORK_GROUP, put.group()),
@@ -214,10 +212,10 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
         } else {
             replace(id, items.require(id).putAgain(put.weight()));
         }
-        return true;
+        return Result.TRUE;
     }
 
-    private Object remove(WorkCommand.Remove remove) {
+    private Result remove(WorkCommand.Remove remove) {
         Refusal refusal = state.checkName(Kind.WORK_GROUP, remove.group());
         if (refusal != null) {
             return refusal;
@@ -227,7 +225,7 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
         if (item != null) {
             replace(id, item.owner().isNone() ? null : item.markedRemoved());
         }
-        return true;
+        return Result.TRUE;
     }
 
     private @Nullable Refusal checkCapacity(WorkCommand.Put put) {
@@ -250,7 +248,7 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
                 Checks.delay("rest time", settings.restNanos()));
     }
 
-    private Object join(WorkCommand.Join join) {
+    private Result join(WorkCommand.Join join) {
         Refusal refusal = Checks.first(
                 state.checkClaim(join.claim(), Kind.WORK_GROUP, join.group()),
                 checkSettings(join.group(), join.settings()),
@@ -264,10 +262,10 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
         indexWorker(join.claim());
         markChanged(join.group());
         state.markChanged(join.claim());
-        return true;
+        return Result.TRUE;
     }
 
-    private void report(WorkCommand.Report report) {
+    private Result report(WorkCommand.Report report) {
         Member worker = workers.get(report.claim());
         if (worker != null
                 && report.load() >= 0
@@ -282,15 +280,17 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
                             worker.draining() || report.draining()));
             markChanged(worker.group());
         }
+        return Result.TRUE;
     }
 
-    private void release(WorkCommand.Release release) {
+    private Result release(WorkCommand.Release release) {
         Item item = items.get(release.item());
         if (item != null
                 && item.token() == release.token()
                 && state.sessions().belongsToProposer(item.owner().session())) {
             free(release.item(), release.failed());
         }
+        return Result.TRUE;
     }
 
     private void move(WorkCommand.Move move) {
@@ -485,7 +485,7 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
                     return item != null
                             && item.group().equals(group)
                             && remove(new WorkCommand.Remove(group, item.name()))
-                                    .equals(true);
+                                    .equals(Result.TRUE);
                 });
     }
 }

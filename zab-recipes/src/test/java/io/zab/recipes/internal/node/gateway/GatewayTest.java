@@ -87,9 +87,11 @@ class GatewayTest {
     }
 
     @Test
-    void onlyCommandsOfNodesOperatorsAndOlderVersionsHaveNoRule() throws Exception {
+    void onlyCommandsOfNodesOperatorsAndOlderVersionsAreForbidden() throws Exception {
+        Rights rights = new Rights("all", List.of(Rights.ANY), List.of(Rights.ANY), 1);
         assertThat(commandTypes().stream()
-                        .filter(type -> !CommandRules.hasRule(type))
+                        .filter(type -> CommandRules.of((Command) Samples.of(type, "", (_, _) -> null), rights)
+                                .equals(CommandRules.FORBIDDEN))
                         .map(Class::getSimpleName))
                 .containsExactlyInAnyOrder(
                         ("Tick Suspect Refute ReleaseGone Offer Take Plan AskTime ReportTime UpgradeCommand Release Announce"
