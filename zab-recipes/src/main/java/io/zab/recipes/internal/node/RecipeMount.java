@@ -363,6 +363,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public Optional<BiPredicate<PeerId, ByteBuffer>> leaseThreats() {
+        Threats.warmUp();
         return Optional.of((proposer, record) -> Threats.threatens(self, proposer.value(), record));
     }
 

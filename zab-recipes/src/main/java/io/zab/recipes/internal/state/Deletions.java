@@ -5,7 +5,6 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.DeleteBatch;
-import java.util.List;
 
 /**
  * Deletes a batch of an {@link Inventory}'s items for an operator. A part of mount version 4. It removes nothing but its
@@ -39,10 +38,5 @@ public final class Deletions extends RecipeState<DeleteBatch> {
             deleted += inventory.remover().test(target.name(), target.id()) ? 1 : 0;
         }
         return Result.of(deleted);
-    }
-
-    @Override
-    protected List<Table<?, ?>> tables() {
-        return List.of();
     }
 }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One recipe's share of the replicated state. Its methods must be deterministic and must not throw for any command. A
- * command that is refused changes nothing.
+ * command that is refused changes nothing. The commands and rows of a released part never change, so a later mount version
+ * adds a part.
  *
  * @param <C> the sealed interface of its commands
  */
@@ -56,14 +57,8 @@ public abstract class RecipeState<C extends Command> {
     protected abstract Result apply(C command);
 
     /** Returns its tables, in snapshot order. */
-    protected abstract List<? extends Section> tables();
-
-    /**
-     * Returns the part that holds what a later mount version adds to this one, or null. The commands and rows of a
-     * released part never change.
-     */
-    protected @Nullable RecipeState<?> extension() {
-        return null;
+    protected List<? extends Section> tables() {
+        return List.of();
     }
 
     /** Rebuilds the indexes from the tables, and registers the claims again. */

@@ -87,7 +87,6 @@ public final class ReplicatedState {
         add(origins);
     }
 
-    /** Adds a part and its extension. */
     public <P extends RecipeState<?>> P add(P part) {
         if (byCode[part.code()] != null) {
             throw new IllegalArgumentException("Two parts have the code " + part.code());
@@ -99,10 +98,6 @@ public final class ReplicatedState {
         parts.sort(Comparator.comparingInt(RecipeState::code));
         selectParts(RecipeState.NameOwner.class, nameOwners);
         selectParts(RecipeState.Finisher.class, finishers);
-        RecipeState<?> extension = part.extension();
-        if (extension != null) {
-            add(extension);
-        }
         return part;
     }
 

@@ -32,7 +32,6 @@ public final class Sessions extends RecipeState<SessionCommand> {
 
     private final Table<Long, Session> sessions =
             new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Charges.ROW_BYTES);
-    private final List<Table<?, ?>> tables = List.of(sessions);
 
     /** No set is empty. */
     private final Map<Integer, Set<Long>> byPeer = new TreeMap<>();
@@ -189,7 +188,7 @@ public final class Sessions extends RecipeState<SessionCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(sessions);
     }
 
     private void index(Session session) {

@@ -43,7 +43,6 @@ public final class Timers extends RecipeState<Tick> {
     /** One row at most: the zxid of the last tick, and its time. */
     private final Table<Long, Long> clock = new Table<>(Codec.longs(), Codec.longs(), (zxid, time) -> 0);
 
-    private final List<Table<?, ?>> tables = List.of(timers, clock);
     /** By the zxid that created them. */
     private final TreeSet<Slot> unstarted = new TreeSet<>(Slot.ORDER);
     /** By deadline. */
@@ -163,7 +162,7 @@ public final class Timers extends RecipeState<Tick> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(timers, clock);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.zab.recipes.internal.state;
 import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.UpgradeCommand;
-import java.util.List;
 
 /** Marks the log position from which the rules of a mount version apply; see {@link ReplicatedState#version}. */
 final class Upgrade extends RecipeState<UpgradeCommand> {
@@ -15,10 +14,5 @@ final class Upgrade extends RecipeState<UpgradeCommand> {
     @Override
     protected Result apply(UpgradeCommand command) {
         return Result.TRUE;
-    }
-
-    @Override
-    protected List<Table<?, ?>> tables() {
-        return List.of();
     }
 }

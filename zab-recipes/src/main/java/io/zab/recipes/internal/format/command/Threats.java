@@ -2,6 +2,7 @@ package io.zab.recipes.internal.format.command;
 
 import io.zab.Tag;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the records that can take a session, a hold or a run from a live node. A lease renewal waits for these, and may overtake
@@ -30,14 +31,24 @@ public final class Threats {
         }
         byte[] bytes = new byte[record.limit() - start];
         record.get(start, bytes);
-        return switch (Records.decode(bytes)) {
+        return threatens(node, proposer == node && !forwarded, Records.decode(bytes));
+    }
+
+    /** Links the switch, which would otherwise delay the protocol thread in a failover. */
+    public static void warmUp() {
+        threatens(0, false, null);
+    }
+
+    /** @param own whether the node has proposed the command for itself */
+    private static boolean threatens(int node, boolean own, @Nullable Command command) {
+        return switch (command) {
             case SessionCommand.Suspect(int peer) -> peer == node || peer == SessionCommand.ALL_PEERS;
             case SessionCommand.ReleaseGone gone -> gone.peer() == node;
-            case SessionCommand.Open _, SessionCommand.Close _ -> proposer == node && !forwarded;
+            case SessionCommand.Open _, SessionCommand.Close _ -> own;
             // The node may not have applied the grant yet, so it cannot know whose token this is.
             case LockCommand.Revoke _, JobCommand.Revoke _ -> true;
             case SessionCommand _, LockCommand _, JobCommand _ -> false;
-            // The test of the code above skips these types. It must admit each one that has a threat.
+            // These types are not even decoded. One that has a threat needs its code in the test above.
             case Acquire _,
                     AheadBatch _,
                     Announce _,

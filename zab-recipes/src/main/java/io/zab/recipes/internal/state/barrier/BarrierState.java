@@ -36,7 +36,6 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
             Codec.records(Arrival.class),
             (claim, arrival) -> 2 * Charges.ofRow(arrival.name()),
             (claim, row) -> row.name());
-    private final List<Table<?, ?>> tables = List.of(arrivals);
     private final Map<String, TreeSet<ClaimId>> waiting = new HashMap<>();
 
     public BarrierState(ReplicatedState state) {
@@ -128,7 +127,7 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(arrivals);
     }
 
     @Override

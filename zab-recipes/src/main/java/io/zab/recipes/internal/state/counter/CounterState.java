@@ -20,7 +20,6 @@ public final class CounterState extends RecipeState<CounterCommand> implements R
 
     private final Table<String, Long> counters =
             new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Charges.ofRow(name), (name, row) -> name);
-    private final List<Table<?, ?>> tables = List.of(counters);
 
     public CounterState(ReplicatedState state) {
         super(state, CounterCommand.class);
@@ -77,7 +76,7 @@ public final class CounterState extends RecipeState<CounterCommand> implements R
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(counters);
     }
 
     @Override

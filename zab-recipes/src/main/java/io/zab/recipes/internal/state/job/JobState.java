@@ -46,7 +46,6 @@ public final class JobState extends RecipeState<JobCommand> {
     final JobRunners runners;
     final JobOwners owners;
     final JobRuns runs;
-    private final List<Table<?, ?>> tables;
     private JobCommand.@Nullable Poll timeCommand;
 
     public JobState(ReplicatedState state) {
@@ -54,12 +53,11 @@ public final class JobState extends RecipeState<JobCommand> {
         runners = new JobRunners(state);
         owners = new JobOwners(state);
         runs = new JobRuns(state, this, runners);
-        tables = List.of(jobs, runners.rows, runs.revoked, owners.rows, owners.origins);
         state.reserveFor(jobs);
         state.reserveFor(runners.rows);
+        state.add(runs.unlaunched);
     }
 
-    @Override
     public UnlaunchedRuns extension() {
         return runs.unlaunched;
     }
@@ -317,7 +315,7 @@ public final class JobState extends RecipeState<JobCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(jobs, runners.rows, runs.revoked, owners.rows, owners.origins);
     }
 
     @Override

@@ -43,7 +43,6 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
             (participant, zxid) -> Charges.ofRow(participant.latch() + participant.name()),
             (participant, zxid) -> participant.latch());
 
-    private final List<Table<?, ?>> tables = List.of(latches, participants);
     private @Nullable String opened;
     private long openedAt;
 
@@ -134,7 +133,7 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(latches, participants);
     }
 
     @Override

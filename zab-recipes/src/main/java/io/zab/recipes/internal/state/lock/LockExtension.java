@@ -35,7 +35,6 @@ public final class LockExtension extends RecipeState<LockCommand> {
             new Table<>(Codec.longs(), ClaimId.CODEC, (order, claim) -> Charges.ROW_BYTES);
     private final Table<Long, byte[]> payloads =
             new Table<>(Codec.longs(), Codec.bytes(), (order, payload) -> charge(payload));
-    private final List<Table<?, ?>> tables = List.of(revoked, payloads);
 
     LockExtension(ReplicatedState state, LockState locks) {
         super(state, LockCommand.class);
@@ -135,6 +134,6 @@ public final class LockExtension extends RecipeState<LockCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(revoked, payloads);
     }
 }

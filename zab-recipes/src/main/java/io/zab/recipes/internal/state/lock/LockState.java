@@ -75,7 +75,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     public LockState(ReplicatedState state, ConfigState config) {
         super(state, Acquire.class);
         state.reserveFor(requests);
-        extension = new LockExtension(state, this);
+        extension = state.add(new LockExtension(state, this));
         lingering = new LingeringHolds(state, config);
         // The configuration store finishes a record after this part, so the grant cannot wait for finishRecord.
         config.onMarkerChanged(name -> {
@@ -181,7 +181,6 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
         return resource == null ? Stream.empty() : resource.holders.stream();
     }
 
-    @Override
     public LockExtension extension() {
         return extension;
     }

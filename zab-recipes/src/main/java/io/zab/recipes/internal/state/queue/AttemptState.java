@@ -52,7 +52,6 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     /** A set: the values are 0. */
     private final Table<ClaimId, Long> consumerTakes = new Table<>(ClaimId.CODEC, Codec.longs(), (take, none) -> 0);
 
-    private final List<Table<?, ?>> tables = List.of(crashes, isolations, causes, consumerTakes);
     /** For each session that holds an isolated message, that message's queue. */
     private final Map<Long, String> isolatingSessions = new HashMap<>();
 
@@ -66,11 +65,6 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
 
     private static long charge(String cause) {
         return 2L * Math.max(0, cause.length() - FREE_CAUSE_CHARS);
-    }
-
-    @Override
-    protected RecipeState<?> extension() {
-        return queues.timedOffers;
     }
 
     @Override
@@ -212,7 +206,7 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(crashes, isolations, causes, consumerTakes);
     }
 
     @Override

@@ -70,9 +70,4 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
     protected List<Table<?, ?>> tables() {
         return List.of(takes);
     }
-
-    @Override
-    protected RecipeState<?> extension() {
-        return queues.history;
-    }
 }

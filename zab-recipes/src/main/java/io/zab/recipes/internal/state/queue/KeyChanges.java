@@ -7,8 +7,6 @@ import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Table;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -69,10 +67,5 @@ final class KeyChanges extends RecipeState<KeyChange> {
         } else {
             queues.setStatus(id, Message.Status.READY);
         }
-    }
-
-    @Override
-    protected List<Table<?, ?>> tables() {
-        return List.of();
     }
 }

@@ -39,7 +39,6 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     private final Table<ClaimId, Long> attemptLimits =
             new Table<>(ClaimId.CODEC, Codec.longs(), (claim, limit) -> Charges.ROW_BYTES / 2);
 
-    private final List<Table<?, ?>> tables = List.of(keys, attemptLimits);
     /** Message ids by queue and key. */
     private final Map<String, Map<String, Long>> ids = new HashMap<>();
 
@@ -61,11 +60,6 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
 
     private boolean isReleased(long id) {
         return keys.require(id).retentionNanos() == RELEASED;
-    }
-
-    @Override
-    protected RecipeState<?> extension() {
-        return queues.attempts;
     }
 
     @Override
@@ -165,7 +159,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(keys, attemptLimits);
     }
 
     @Override

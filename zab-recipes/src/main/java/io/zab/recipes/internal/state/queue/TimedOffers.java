@@ -25,18 +25,12 @@ public final class TimedOffers extends RecipeState<TimedOfferCommand> {
     private final Table<Long, Long> times =
             new Table<>(Codec.longs(), Codec.longs(), (id, time) -> Charges.TIMER_BYTES);
 
-    private final List<Table<?, ?>> tables = List.of(times);
     private final TreeSet<Due> pending =
             new TreeSet<>(Comparator.comparingLong(Due::time).thenComparingLong(Due::id));
 
     TimedOffers(ReplicatedState state, QueueState queues) {
         super(state, TimedOfferCommand.class);
         this.queues = queues;
-    }
-
-    @Override
-    protected RecipeState<?> extension() {
-        return queues.limits;
     }
 
     /** Returns the earliest time that a message waits for; {@link Long#MAX_VALUE} if none waits. */
@@ -77,7 +71,7 @@ public final class TimedOffers extends RecipeState<TimedOfferCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(times);
     }
 
     @Override

@@ -43,7 +43,6 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
     private final Table<Long, String> homes =
             new Table<>(Codec.longs(), Codec.strings(), (item, worker) -> Charges.ofRow(worker));
 
-    private final List<Table<?, ?>> tables = List.of(named, absences, homes);
     /** By order. No map is empty. */
     private final Map<Name, TreeMap<Long, ClaimId>> claimsByName = new HashMap<>();
 
@@ -196,7 +195,7 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(named, absences, homes);
     }
 
     @Override

@@ -55,7 +55,6 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
             Codec.records(Item.class),
             (id, item) -> charge(item.group(), item.name()),
             (id, row) -> row.group());
-    private final List<Table<?, ?>> tables = List.of(groups, workers, items);
     private final Map<String, GroupIndex> indexes = new TreeMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changedGroups = new LinkedHashSet<>();
@@ -72,10 +71,9 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
         super(state, WorkCommand.class);
         state.reserveFor(workers);
         state.addOverhead(groups, Charges.ROW_BYTES);
-        names = new WorkExtension(state, this);
+        names = state.add(new WorkExtension(state, this));
     }
 
-    @Override
     public WorkExtension extension() {
         return names;
     }
@@ -464,7 +462,7 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return tables;
+        return List.of(groups, workers, items);
     }
 
     @Override
