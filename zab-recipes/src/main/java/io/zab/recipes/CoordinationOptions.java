@@ -54,7 +54,7 @@ public final class CoordinationOptions {
      * @throws IllegalArgumentException unless the lease is positive and at most a day
      */
     public CoordinationOptions lease(Duration lease) {
-        if (lease.isNegative() || lease.isZero() || lease.compareTo(LEASE_MAX) > 0) {
+        if (!lease.isPositive() || lease.compareTo(LEASE_MAX) > 0) {
             throw new IllegalArgumentException("The lease is " + lease + ". Use a positive duration of at most a day");
         }
         return new CoordinationOptions(

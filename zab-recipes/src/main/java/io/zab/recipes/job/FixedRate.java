@@ -9,10 +9,7 @@ record FixedRate(Duration period) implements Schedule {
     private static final Duration PERIOD_MAX = Duration.ofDays(36_525);
 
     FixedRate {
-        if (period.isNegative()
-                || period.isZero()
-                || period.compareTo(PERIOD_MAX) > 0
-                || period.getNano() % 1_000_000 != 0) {
+        if (!period.isPositive() || period.compareTo(PERIOD_MAX) > 0 || period.getNano() % 1_000_000 != 0) {
             throw new IllegalArgumentException(
                     "The period is " + period + ". Use whole milliseconds, from 1 ms to 100 years");
         }

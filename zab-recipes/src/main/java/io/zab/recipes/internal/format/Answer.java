@@ -31,8 +31,8 @@ public record Answer(List<? extends View> parts) {
 
     /** Returns the first part if it has this type. */
     public <V extends View> Optional<V> first(Class<V> type) {
-        return !parts.isEmpty() && type.isInstance(parts.get(0))
-                ? Optional.of(type.cast(parts.get(0)))
+        return !parts.isEmpty() && type.isInstance(parts.getFirst())
+                ? Optional.of(type.cast(parts.getFirst()))
                 : Optional.empty();
     }
 

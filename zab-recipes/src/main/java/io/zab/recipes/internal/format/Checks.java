@@ -98,7 +98,7 @@ public final class Checks {
     /** Converts a duration, limited to a century in either direction so that sums do not overflow. */
     public static long nanos(Duration duration) {
         long century = 100 * DELAY_NANOS_MAX;
-        return Math.max(-century, Math.min(century, TimeUnit.NANOSECONDS.convert(duration)));
+        return Math.clamp(TimeUnit.NANOSECONDS.convert(duration), -century, century);
     }
 
     /** Quotes a user's text for a message or a log line: shortened, and without control characters. */

@@ -177,7 +177,7 @@ public final class LeaderDuties {
      */
     private static long keepTimeGap(Term current, long untilDue) {
         long gap = Math.min(current.tickedAt - current.syncedAt, untilDue) / KEEP_TIME_DIVISOR;
-        return Math.max(KEEP_TIME_MIN_NANOS, Math.min(KEEP_TIME_MAX_NANOS, gap));
+        return Math.clamp(gap, KEEP_TIME_MIN_NANOS, KEEP_TIME_MAX_NANOS);
     }
 
     private void scheduleTick() {

@@ -70,7 +70,7 @@ final class CallbackPool {
     /** The tasks that the application's executor has received and not begun. */
     private final Set<Task> handedOver = ConcurrentHashMap.newKeySet();
 
-    private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
+    private final ScopedValue<Task> current = ScopedValue.newInstance();
     private final ThreadPoolExecutor pool = newPool(THREADS_MAX);
     private final ThreadPoolExecutor internal = newPool(1);
     private final BlockedCalls blocked = new BlockedCalls();
@@ -104,7 +104,7 @@ final class CallbackPool {
         @Override
         protected boolean isOccupiedByCaller() {
             // The application's executor may have only one thread. This pool adds threads by itself.
-            return executor != null && current.get() != null;
+            return executor != null && current.isBound();
         }
 
         @Override
@@ -149,17 +149,15 @@ final class CallbackPool {
             if (stages != null) {
                 stages.recordProgress();
             }
-            current.set(this);
             boolean watched = blocked.begin();
             try {
-                callback.run();
+                ScopedValue.where(current, this).run(callback);
             } catch (OutOfMemoryError e) {
                 // Each recipe catches what the application throws, so this has cut the recipe's own work short.
                 onFailure.accept(e);
             } catch (Throwable t) {
                 LOG.warn("A recipe callback threw an exception", t);
             } finally {
-                current.set(null);
                 blocked.end(watched);
             }
         }
@@ -193,14 +191,11 @@ final class CallbackPool {
     private Thread newThread(Runnable body) {
         // This also drops the threads that failed to start. One that is about to start registers itself again.
         threads.removeIf(thread -> !thread.isAlive());
-        Thread thread = new Thread(
-                () -> {
-                    threads.add(Thread.currentThread());
-                    body.run();
-                },
-                name);
+        Thread thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> {
+            threads.add(Thread.currentThread());
+            body.run();
+        });
         threads.add(thread);
-        thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dead, failure) -> {
             // An ending thread starts its successor if a task has just arrived.
             if (!ThreadLimit.isCause(failure)) {
@@ -307,8 +302,7 @@ final class CallbackPool {
 
     /** Returns the executor for the future of a request that the calling thread makes. */
     StageExecutor stageExecutor() {
-        Task running = current.get();
-        return running != null && outer.equals(running.stages) ? nested : outer;
+        return current.isBound() && outer.equals(current.get().stages) ? nested : outer;
     }
 
     /** Returns the number of callbacks that have not begun. */

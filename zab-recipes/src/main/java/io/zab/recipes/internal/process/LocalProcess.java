@@ -17,10 +17,10 @@ public final class LocalProcess {
     private static volatile String host = "";
 
     /** The lookup can wait for a name server for seconds. */
-    private static final Thread LOOKUP = new Thread(() -> host = FailureText.of(lookUpHost()), "host-name-lookup");
+    private static final Thread LOOKUP =
+            Thread.ofPlatform().daemon().name("host-name-lookup").unstarted(() -> host = FailureText.of(lookUpHost()));
 
     static {
-        LOOKUP.setDaemon(true);
         var unused = ThreadLimit.tryStart(LOOKUP::start); // An error here would make the class unusable for good.
     }
 

@@ -32,7 +32,7 @@ public abstract class RecipeThreads implements Platform {
     /** Bounded by the node's permits and by the rate of its role changes. */
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
-    private final Thread timer = new Thread(this::runTimer);
+    private final Thread timer = Thread.ofPlatform().daemon().unstarted(this::runTimer);
     private volatile boolean stopped;
     /** Repeats the timer thread's permit, which a wait for a lock may consume. */
     private volatile boolean woken;
@@ -196,7 +196,6 @@ public abstract class RecipeThreads implements Platform {
     protected void startTimer(String name) {
         callbacks.name(name + "-callback");
         timer.setName(name);
-        timer.setDaemon(true);
         timer.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
         LogRelay.retain();
         try {

@@ -20,7 +20,7 @@ public final class SelfDescription {
         rejections.removeIf(earlier -> earlier.key().equals(key));
         rejections.add(new InstanceCommand.Rejection(key, revision, FailureText.of(error)));
         if (rejections.size() > InstanceCommand.REJECTIONS_MAX) {
-            rejections.remove(0);
+            rejections.removeFirst();
         }
     }
 

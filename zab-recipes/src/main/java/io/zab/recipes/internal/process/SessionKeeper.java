@@ -164,7 +164,7 @@ public final class SessionKeeper {
         if (own.isEmpty()) {
             return false;
         }
-        attempt.id = own.get(0).id();
+        attempt.id = own.getFirst().id();
         // No suspicion can precede the open command, so proposing it counts as a renewal. If half of that lease has
         // already passed, renew at once instead.
         if (process.scheduler().leaseTime() - attempt.proposedAt < leaseNanos() / 2) {

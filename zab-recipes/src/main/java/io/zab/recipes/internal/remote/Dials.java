@@ -28,8 +28,8 @@ final class Dials implements ServerLink.Owner {
     }
 
     void tick() {
-        if (!links.isEmpty() && links.get(0).ticksSinceAsked() >= Uplink.WELCOME_TICKS) {
-            links.get(0).fail("it did not answer");
+        if (!links.isEmpty() && links.getFirst().ticksSinceAsked() >= Uplink.WELCOME_TICKS) {
+            links.getFirst().fail("it did not answer");
         }
     }
 

@@ -124,7 +124,7 @@ public final class Budget extends RecipeState<BudgetCommand> {
 
     /** Returns the memory that claims may use above the limit. Deliveries and failures get shares of the same size. */
     public long reserve() {
-        return Math.max(RESERVE_MIN_BYTES, Math.min(Limits.RESERVED_BYTES, smallest.capacity() / MARGIN_DIVISOR));
+        return Math.clamp(smallest.capacity() / MARGIN_DIVISOR, RESERVE_MIN_BYTES, Limits.RESERVED_BYTES);
     }
 
     /** Checks a record that adds {@code ownBytes} to a namespace, and {@code totalBytes} to the whole state. */

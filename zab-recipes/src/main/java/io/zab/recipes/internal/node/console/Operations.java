@@ -176,7 +176,7 @@ public final class Operations {
     /** An operator knows only the name. A call for the wrong kind is refused and changes nothing. */
     private static <T> CompletableFuture<T> onAnyKind(
             List<Revocable> kinds, Function<Revocable, CompletableFuture<T>> call) {
-        return call.apply(kinds.get(0))
+        return call.apply(kinds.getFirst())
                 .exceptionallyCompose(failure -> cause(failure) instanceof NameConflictException && kinds.size() > 1
                         ? onAnyKind(kinds.subList(1, kinds.size()), call)
                         : CompletableFuture.failedFuture(failure));

@@ -102,7 +102,7 @@ public final class Admission {
         /** Returns a window with which all of the token's connections together stay well within its account. */
         int windowBytes() {
             long even = account.requestLimit() / 4 / Math.max(1, account.connections.size());
-            return (int) Math.max(Frames.UNIT_BYTES, Math.min(Frame.COMMAND_WINDOW_BYTES, even));
+            return Math.clamp(even, Frames.UNIT_BYTES, Frame.COMMAND_WINDOW_BYTES);
         }
 
         /** One command of a token may always wait, however small its account is. */

@@ -116,7 +116,7 @@ final class LiveSetting<T> implements Setting<T> {
             }
             return known;
         }
-        if (known != null && versions.get(0).equals(known.version())) {
+        if (known != null && versions.getFirst().equals(known.version())) {
             return known;
         }
         // Only a full history can have dropped the last good value.
@@ -127,11 +127,11 @@ final class LiveSetting<T> implements Setting<T> {
     }
 
     private State<T> newestGood(List<Version> versions, T fallback) {
-        long revision = versions.get(0).revision();
+        long revision = versions.getFirst().revision();
         Exception error = null;
         for (Version version : versions) {
             try {
-                return new State<>(versions.get(0), decode(version.toEntry(key)), error);
+                return new State<>(versions.getFirst(), decode(version.toEntry(key)), error);
             } catch (IOException | RuntimeException e) {
                 if (error == null) {
                     error = e;
@@ -139,7 +139,7 @@ final class LiveSetting<T> implements Setting<T> {
                 }
             }
         }
-        return new State<>(versions.get(0), fallback, error);
+        return new State<>(versions.getFirst(), fallback, error);
     }
 
     private T decode(Optional<Entry> entry) throws IOException {

@@ -80,7 +80,7 @@ final class Registrations implements StateListener {
 
     private @Nullable Key latestOf(String key) {
         List<Key> open = byKey.get(key);
-        return open == null ? null : open.get(open.size() - 1);
+        return open == null ? null : open.getLast();
     }
 
     /** Returns a completion after which the registrations have the values that the transaction wrote. Any thread. */

@@ -72,7 +72,7 @@ public abstract class VoterClock {
     }
 
     protected static long bounded(long time) {
-        return Math.max(0, Math.min(JobRow.TIME_MAX, time));
+        return Math.clamp(time, 0, JobRow.TIME_MAX);
     }
 
     protected final long steadyMillis() {

@@ -77,10 +77,11 @@ public final class Candidates implements StateListener {
             this.requests = requests;
             this.task = task;
             this.label = Kind.ELECTION.named(requests.name);
-            this.thread = new Thread(
-                    this::campaign, "zab-recipes-" + process.settings().self() + "-" + label);
-            thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((dead, failure) -> process.host().fail(failure));
+            this.thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("zab-recipes-" + process.settings().self() + "-" + label)
+                    .uncaughtExceptionHandler((_, failure) -> process.host().fail(failure))
+                    .unstarted(this::campaign);
         }
 
         private boolean isClosed() {

@@ -63,7 +63,7 @@ final class LeaderWatches implements StateListener {
         // On a client, the answer to any query also follows the first answers of all earlier subscriptions.
         process.views()
                 .read(
-                        covered.get(0).query,
+                        covered.getFirst().query,
                         MountHost.Lane.CONTROL,
                         process.settings().proposeTimeout(),
                         (reached, failure) -> {

@@ -65,9 +65,8 @@ final class HandlerThreads {
     }
 
     private Thread newThread(Runnable body) {
-        Thread thread = new Thread(body, "zab-recipes-" + process.settings().self() + "-" + label);
-        thread.setDaemon(true);
-        return thread;
+        String name = "zab-recipes-" + process.settings().self() + "-" + label;
+        return Thread.ofPlatform().daemon().name(name).unstarted(body);
     }
 
     /** Lets each thread end as soon as it is idle. A later task gets a new thread. */

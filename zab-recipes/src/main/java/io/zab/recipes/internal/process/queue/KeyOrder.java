@@ -60,7 +60,7 @@ public final class KeyOrder {
     }
 
     private static void pass(RecipeProcess process, List<Feature> gates, Outbox.Waiter then) {
-        process.gate(gates.get(0)).whenOpenUnlessHeld(failure -> {
+        process.gate(gates.getFirst()).whenOpenUnlessHeld(failure -> {
             if (failure != null || gates.size() == 1) {
                 then.done(failure);
             } else {

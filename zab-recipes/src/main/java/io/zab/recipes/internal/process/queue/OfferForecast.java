@@ -64,7 +64,7 @@ public final class OfferForecast {
         if (!requests.isEmpty()) {
             Set<String> queues = new LinkedHashSet<>();
             requests.forEach(request -> queues.add(request.queue()));
-            requests.get(0).process.views().queues().refresh(queues, awaitAll);
+            requests.getFirst().process.views().queues().refresh(queues, awaitAll);
         }
     }
 
@@ -76,7 +76,8 @@ public final class OfferForecast {
      * @param weight how many times each offer after the first counts, to leave capacity for other senders
      */
     public static OfferForecast of(List<PreparedOffer> offers, Collection<OfferTally> ahead, int weight) {
-        OfferForecast forecast = new OfferForecast(offers.get(0).process.views().queues());
+        OfferForecast forecast =
+                new OfferForecast(offers.getFirst().process.views().queues());
         offers.forEach(offer ->
                 forecast.queues.computeIfAbsent(offer.queue(), queue -> new Expected(forecast.reads.load(queue))));
         ahead.forEach(forecast::assume);

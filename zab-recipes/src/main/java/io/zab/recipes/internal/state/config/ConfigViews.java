@@ -38,7 +38,7 @@ public final class ConfigViews {
 
     /** The stream reads the entries as they are needed. */
     public static Stream<View> entries(ConfigView view, Query.Entries query) {
-        int max = Math.max(0, Math.min(query.max(), Limits.PAGE_ENTRIES));
+        int max = Math.clamp(query.max(), 0, Limits.PAGE_ENTRIES);
         return entriesAfter(view, query.name(), query.afterKey()).limit(max);
     }
 

@@ -141,7 +141,7 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
             entries.remove(entries.stream()
                     .filter(entry -> !entry.givenBack())
                     .findFirst()
-                    .orElse(entries.get(0)));
+                    .orElse(entries.getFirst()));
         }
         rows.put(name, new Row(List.copyOf(entries)));
     }
