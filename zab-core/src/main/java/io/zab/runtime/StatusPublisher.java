@@ -68,7 +68,9 @@ final class StatusPublisher {
         this.poorLinkLog = new PoorLinkLog(scope.log());
         this.slowNodeLog = new SlowNodeLog(warning -> scope.log().warn(warning, null));
         this.progressLog = new ProgressLog(
-                () -> String.valueOf(scope.board().notReadyReason()), peer::describeTransfers, scope.log()::info);
+                () -> String.valueOf(scope.board().notReadyReason()),
+                peer.replicas()::describeTransfers,
+                scope.log()::info);
     }
 
     /** Publishes the first status of a peer that was started at {@code now}. */
@@ -135,13 +137,14 @@ final class StatusPublisher {
         onStatus.accept(status);
         boolean observed =
                 status.role() == Role.LEADING && !status.members().observers().isEmpty();
-        scope.board().publishObservers(observed ? peer.observers() : List.of(), now);
-        scope.board().publishBlocked(status.role() == Role.LEADING ? peer.blockedPeers() : List.of());
-        scope.board().publishPoorLinks(peer.poorLinks());
-        poorLinkLog.update(peer.poorLinks(), now);
-        slowNodeLog.update(peer.paceSetter(), now);
-        slowNodeLog.update(peer.leftBehind());
-        scope.log().metrics().checkSlowNodeWait(peer.slowNodeWaitNanos());
+        scope.board().publishObservers(observed ? peer.replicas().observers() : List.of(), now);
+        scope.board()
+                .publishBlocked(status.role() == Role.LEADING ? peer.replicas().blocked() : List.of());
+        scope.board().publishPoorLinks(peer.replicas().poorLinks());
+        poorLinkLog.update(peer.replicas().poorLinks(), now);
+        slowNodeLog.update(peer.replicas().paceSetter(), now);
+        slowNodeLog.update(peer.replicas().leftBehind());
+        scope.log().metrics().checkSlowNodeWait(peer.replicas().slowNodeWaitNanos());
         withoutStanding = status;
         if (status.ready()) {
             scope.board().publishCaughtUp();

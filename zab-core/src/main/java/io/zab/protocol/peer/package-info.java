@@ -20,6 +20,7 @@
  *   <li>{@code SnapshotPublisher} compacts the log. On a node with a database, {@code LogRetention} keeps it for lagging voters.
  *   <li>{@code GracefulShutdown} finishes requests and transfers leadership before the peer stops.
  *   <li>The driver calls {@code LeaderLag}, which transfers leadership if the leader applies too late to keep leases alive.
+ *   <li>{@code RollbackReports} sends and handles the reports that a data directory was rolled back.
  *   <li>{@code OrphanCheck} stops a stateless observer whose cluster was replaced.
  *   <li>{@code IdleDetector} decides whether the driver may sleep until the next heartbeat.
  *   <li>{@code StatusBuilder} and {@code Replicas} report on this peer and the others.

@@ -83,6 +83,10 @@ public final class ReplicaTracker {
             reported = status.durable();
             peer.announce();
         }
-        progress = new Progress(status.epoch(), peer.storedByOthers(), required, peer.heardByOthers());
+        progress = new Progress(
+                status.epoch(),
+                peer.replicas().stored(),
+                required,
+                peer.replicas().heard());
     }
 }

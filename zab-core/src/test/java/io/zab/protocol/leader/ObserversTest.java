@@ -59,7 +59,9 @@ class ObserversTest {
         assertThat(observer.peer.status().members()).isEqualTo(new PeerMembers(ids(1, 2, 3), ids(), ids(40), 2));
         assertThat(leader.disk.count(RecordKind.CONFIGURATION)).isZero();
         assertThat(leader.peer.status().peers()).hasSize(2);
-        assertThat(leader.peer.observers()).singleElement().matches(other -> other.upToDate() && !other.voter());
+        assertThat(leader.peer.replicas().observers())
+                .singleElement()
+                .matches(other -> other.upToDate() && !other.voter());
     }
 
     @ParameterizedTest

@@ -100,7 +100,8 @@ class HistorySenderTest {
         assertThat(peer.sentTo(2, Message.Sync.class))
                 .containsExactly(new Message.Sync(2, 2, new SyncPlan.Snap(), HEADER));
         assertThat(peer.reads).as("the whole window is requested at once").hasSize(16);
-        assertThat(peer.peer.describeTransfers()).containsExactly("sending snapshot 1:6 to peer 2: 0 of 1 MiB");
+        assertThat(peer.peer.replicas().describeTransfers())
+                .containsExactly("sending snapshot 1:6 to peer 2: 0 of 1 MiB");
         for (int i = 0; i < 16; i++) {
             peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("x".repeat(100))));
         }

@@ -32,14 +32,7 @@ class PeerCallsTest {
             entry("isWaitingForApply", "It lets progress wait for a round, but each simulated input starts one."),
             entry("mayDelayAppends", "It only slows the log, and the simulated disks are slow at random."),
             entry("transferNanosMax", "It only computes a deadline for Control, which has runs of its own."),
-            entry("announce", "It only repeats a notification, for the status of the other followers."),
-            entry("storedByOthers", "It is a query that leaves the peer unchanged."),
-            entry("blockedPeers", "It is a query that leaves the peer unchanged."),
-            entry("paceSetter", "It is a query that leaves the peer unchanged."),
-            entry("leftBehind", "It is a query that leaves the peer unchanged."),
-            entry("slowNodeWaitNanos", "It is a query that leaves the peer unchanged."),
-            entry("heardByOthers", "It is a query that leaves the peer unchanged."),
-            entry("describeTransfers", "It only formats the progress of snapshots."));
+            entry("announce", "It only repeats a notification, for the status of the other followers."));
 
     @Test
     void simulatorCallsEveryPeerMethodOfTheRuntimeExceptThoseListed() {

@@ -104,7 +104,8 @@ public final class WatchedPeer {
         RolePeriod before = state.period;
         peer.endOfInput();
         if (state.period == before) {
-            before.mayTransferSlowly |= waitsForSlowNodes || !peer.poorLinks().isEmpty();
+            before.mayTransferSlowly |=
+                    waitsForSlowNodes || !peer.replicas().poorLinks().isEmpty();
             for (PeerInvariant invariant : invariants.afterRound) {
                 invariant.afterRound();
             }
