@@ -55,14 +55,17 @@ public final class LeaseBarriers<R extends ReadRequest> {
     }
 
     public void onStore(StoreOp op) {
-        if (op instanceof StoreOp.Append append) {
-            append.batch().forEach(this::inspect);
-        } else if (op instanceof StoreOp.InstallSnapshot install) {
-            threats.clear();
-            uninspected = install.header().zxid();
-        } else if (op instanceof StoreOp.Truncate truncate) {
-            threats.tailSet(truncate.to(), false).clear();
-            uninspected = Zxid.min(uninspected, truncate.to());
+        switch (op) {
+            case StoreOp.Append append -> append.batch().forEach(this::inspect);
+            case StoreOp.InstallSnapshot install -> {
+                threats.clear();
+                uninspected = install.header().zxid();
+            }
+            case StoreOp.Truncate truncate -> {
+                threats.tailSet(truncate.to(), false).clear();
+                uninspected = Zxid.min(uninspected, truncate.to());
+            }
+            case StoreOp.SavePromise _, StoreOp.ReceiveChunk _, StoreOp.PublishSnapshot _, StoreOp.Condemn _ -> {}
         }
     }
 

@@ -47,7 +47,7 @@ final class VoterChanges {
 
     /** Queues a request. It takes no permit, because it has no payload and must work on an overloaded node. */
     CompletableFuture<Members> submit(VoterChange change, Duration deadline) {
-        if (deadline.isNegative() || deadline.isZero()) {
+        if (!deadline.isPositive()) {
             return ZabFuture.failed(new DeadlinePassedException(
                     unchanged("the deadline of " + Nanos.millis(deadline) + " ms had already passed")));
         }
@@ -80,12 +80,13 @@ final class VoterChanges {
             return;
         }
         count.decrementAndGet();
-        if (outcome instanceof ChangeOutcome.Applied applied) {
-            Members members = StatusBoard.membersOf(applied.members());
-            completions.add(() -> callbacks.complete(request.future(), members));
-        } else {
-            ZabException failure = exception(outcome);
-            completions.add(() -> callbacks.fail(request.future(), failure));
+        switch (outcome) {
+            case ChangeOutcome.Applied applied -> {
+                Members members = StatusBoard.membersOf(applied.members());
+                completions.add(() -> callbacks.complete(request.future(), members));
+            }
+            case ChangeOutcome.NotApplied refused -> fail(request, notApplied(refused));
+            case ChangeOutcome.Unknown(String reason) -> fail(request, unknown(reason));
         }
     }
 
@@ -110,13 +111,18 @@ final class VoterChanges {
         completions.clear();
     }
 
-    private ZabException exception(ChangeOutcome outcome) {
-        if (outcome instanceof ChangeOutcome.NotApplied refused) {
-            return scope.stop().get() == null ? refusal(refused) : new NodeClosedException(unchanged(describeEnd()));
-        }
+    private void fail(PendingChange request, ZabException failure) {
+        completions.add(() -> callbacks.fail(request.future(), failure));
+    }
+
+    private ZabException notApplied(ChangeOutcome.NotApplied refused) {
+        return scope.stop().get() == null ? refusal(refused) : new NodeClosedException(unchanged(describeEnd()));
+    }
+
+    private ZabException unknown(String reason) {
         return new OutcomeUnknownException(
                 "Outcome unknown: the voters of " + scope.board().clusterLabel()
-                        + " may have changed, or may still change: " + ((ChangeOutcome.Unknown) outcome).reason()
+                        + " may have changed, or may still change: " + reason
                         + ". Keep all old and new voters running and repeat the request, which is safe");
     }
 

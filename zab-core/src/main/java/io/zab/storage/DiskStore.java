@@ -121,24 +121,18 @@ public final class DiskStore implements Store {
     public void perform(StoreOp op) throws IOException {
         requireNotFailed();
         try {
-            if (op instanceof StoreOp.Append append) {
-                log.append(append.batch());
-            } else if (op instanceof StoreOp.SavePromise save) {
-                savePromise(save);
-            } else if (op instanceof StoreOp.Truncate truncate) {
-                truncate(truncate.to(), truncate.committed());
-            } else if (op instanceof StoreOp.ReceiveChunk piece) {
-                snapshots.receive(piece.snapshot(), piece.offset(), piece.bytes());
-            } else if (op instanceof StoreOp.InstallSnapshot install) {
-                install(install.header());
-            } else if (op instanceof StoreOp.PublishSnapshot publish) {
-                publish(publish.snapshot(), publish.keepFrom());
-            } else if (op instanceof StoreOp.Condemn condemn) {
-                flush();
-                housekeeping.finish();
-                RollbackMarker.write(disk, condemn.why());
-            } else {
-                throw new IllegalArgumentException("Unknown operation " + op);
+            switch (op) {
+                case StoreOp.Append append -> log.append(append.batch());
+                case StoreOp.SavePromise save -> savePromise(save);
+                case StoreOp.Truncate truncate -> truncate(truncate.to(), truncate.committed());
+                case StoreOp.ReceiveChunk piece -> snapshots.receive(piece.snapshot(), piece.offset(), piece.bytes());
+                case StoreOp.InstallSnapshot install -> install(install.header());
+                case StoreOp.PublishSnapshot publish -> publish(publish.snapshot(), publish.keepFrom());
+                case StoreOp.Condemn condemn -> {
+                    flush();
+                    housekeeping.finish();
+                    RollbackMarker.write(disk, condemn.why());
+                }
             }
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
@@ -321,22 +315,17 @@ public final class DiskStore implements Store {
     @Override
     public ReadResult read(ReadOp op) throws IOException {
         requireNotFailed();
-        if (op instanceof ReadOp.ReadLog read) {
-            return readLog(read.after(), read.maxBytes());
-        }
-        if (op instanceof ReadOp.OpenSnapshot) {
-            return openForTransfer();
-        }
-        if (op instanceof ReadOp.ReadSnapshot read) {
-            return readForTransfer(read);
-        }
-        if (op instanceof ReadOp.CloseSnapshot close) {
-            if (!exports.release(close.snapshot())) {
-                snapshots.release(close.snapshot());
+        return switch (op) {
+            case ReadOp.ReadLog read -> readLog(read.after(), read.maxBytes());
+            case ReadOp.OpenSnapshot _ -> openForTransfer();
+            case ReadOp.ReadSnapshot read -> readForTransfer(read);
+            case ReadOp.CloseSnapshot close -> {
+                if (!exports.release(close.snapshot())) {
+                    snapshots.release(close.snapshot());
+                }
+                yield new ReadResult.Unavailable("Snapshot " + close.snapshot() + " is closed");
             }
-            return new ReadResult.Unavailable("Snapshot " + close.snapshot() + " is closed");
-        }
-        throw new IllegalArgumentException("Unknown read " + op);
+        };
     }
 
     private ReadResult readLog(Zxid after, int maxBytes) throws IOException {

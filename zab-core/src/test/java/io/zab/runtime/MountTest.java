@@ -62,7 +62,10 @@ class MountTest {
 
         @Override
         public Long apply(Command command, Transaction transaction) {
-            total = command instanceof Command.Add add ? total + add.n() : -total;
+            total = switch (command) {
+                case Command.Add(long n) -> total + n;
+                case Command.Negate() -> -total;
+            };
             return total;
         }
 

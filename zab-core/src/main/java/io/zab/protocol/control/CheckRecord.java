@@ -106,39 +106,45 @@ public sealed interface CheckRecord extends Announcement {
     @Override
     default byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(512).putInt(MAGIC);
-        if (this instanceof Prepare it) {
-            putTrailingBit(out.put((byte) 1), it.atStart);
-        } else if (this instanceof Prepared it) {
-            out.put((byte) 2).putLong(it.prepare.value()).put(bit(it.busy));
-            putTrailingBit(out, it.advancing);
-        } else if (this instanceof Compare it) {
-            out.put((byte) 3)
-                    .putLong(it.prepare.value())
-                    .put(bit(it.kind.hashesContents()))
-                    .put(bit(it.kind.forced()));
-            if (it.kind.atStart() || it.kind.isScan()) {
-                putTrailingBit(out.put(bit(it.kind.atStart())), it.kind.isScan());
+        switch (this) {
+            case Prepare it -> putTrailingBit(out.put((byte) 1), it.atStart);
+            case Prepared it -> {
+                out.put((byte) 2).putLong(it.prepare.value()).put(bit(it.busy));
+                putTrailingBit(out, it.advancing);
             }
-        } else if (this instanceof Digest it) {
-            putText(out.put((byte) 4).putLong(it.position.value()).putInt(it.id), it.mount);
-            out.putInt(it.version).putLong(it.code).putLong(it.hash);
-            out.putLong(it.contentsHash).putLong(it.agreed.value());
-            if (it.contents != Contents.UNSTATED) {
-                putTrailingBit(out.put(bit(it.contents.areRows())), it.contents == Contents.SCANNED);
+            case Compare it -> {
+                out.put((byte) 3)
+                        .putLong(it.prepare.value())
+                        .put(bit(it.kind.hashesContents()))
+                        .put(bit(it.kind.forced()));
+                if (it.kind.atStart() || it.kind.isScan()) {
+                    putTrailingBit(out.put(bit(it.kind.atStart())), it.kind.isScan());
+                }
             }
-        } else if (this instanceof Reported it) {
-            out.put((byte) 5).putLong(it.position.value()).putInt(it.digests).put(bit(it.diverged));
-            putTrailingBit(out, it.starting);
-        } else if (this instanceof Repair it) {
-            out.put((byte) 6).putInt(it.node.value()).putInt(it.source.value()).putLong(it.timeoutNanos);
-        } else if (this instanceof Repaired it) {
-            putText(out.put((byte) 7).putLong(it.position.value()), it.error);
-        } else if (this instanceof TakeSnapshot) {
-            out.put((byte) 20);
-        } else if (this instanceof Probe) {
-            out.put((byte) 21);
-        } else if (this instanceof Probed it) {
-            out.put((byte) 22).putLong(it.position.value()).putLong(it.writesHash);
+            case Digest it -> {
+                putText(out.put((byte) 4).putLong(it.position.value()).putInt(it.id), it.mount);
+                out.putInt(it.version).putLong(it.code).putLong(it.hash);
+                out.putLong(it.contentsHash).putLong(it.agreed.value());
+                if (it.contents != Contents.UNSTATED) {
+                    putTrailingBit(out.put(bit(it.contents.areRows())), it.contents == Contents.SCANNED);
+                }
+            }
+            case Reported it -> {
+                out.put((byte) 5)
+                        .putLong(it.position.value())
+                        .putInt(it.digests)
+                        .put(bit(it.diverged));
+                putTrailingBit(out, it.starting);
+            }
+            case Repair it ->
+                out.put((byte) 6)
+                        .putInt(it.node.value())
+                        .putInt(it.source.value())
+                        .putLong(it.timeoutNanos);
+            case Repaired it -> putText(out.put((byte) 7).putLong(it.position.value()), it.error);
+            case TakeSnapshot _ -> out.put((byte) 20);
+            case Probe _ -> out.put((byte) 21);
+            case Probed it -> out.put((byte) 22).putLong(it.position.value()).putLong(it.writesHash);
         }
         return Arrays.copyOf(out.array(), out.position());
     }

@@ -165,28 +165,25 @@ public final class Control {
         transfers.onLinkDown(peer);
     }
 
-    public void note(PeerId from, long link, Note note) {
-        upgrades.onNote(from, link, note, now);
-        if (note instanceof Note.Change request) {
-            relay.onRequest(from, link, request, now);
-        } else if (note instanceof Note.Changed reply) {
-            relay.onReply(from, reply, now);
-        } else if (note instanceof Note.Move request) {
-            transfers.onRequest(from, link, request);
-        } else if (note instanceof Note.Moved reply) {
-            transfers.onReply(from, reply);
-        } else if (note instanceof Note.OwnStanding theirs) {
-            NoteLinks.Link current = links.to(from);
-            if (current != null && current.number == link) {
-                current.standing = theirs.standing();
+    public void note(PeerId from, long link, Note.ForControl note) {
+        switch (note) {
+            case Note.Change request -> relay.onRequest(from, link, request, now);
+            case Note.Changed reply -> relay.onReply(from, reply, now);
+            case Note.Move request -> transfers.onRequest(from, link, request);
+            case Note.Moved reply -> transfers.onReply(from, reply);
+            case Note.OwnStanding theirs -> links.ifCurrent(from, link, it -> it.standing = theirs.standing());
+            case Note.FilesLost lost -> {
+                losses.onNote(from, link, lost);
+                setFilesLost(losses.hasOwn());
             }
-        } else if (note instanceof Note.FilesLost lost) {
-            losses.onNote(from, link, lost);
-            setFilesLost(losses.hasOwn());
-        } else if (note instanceof Note.ListEdit edit) {
-            resizer.onNote(from, link, edit);
-        } else if (note instanceof Note.PayloadRequest request) {
-            effects.payloadRequested(from, link, request.bytes());
+            case Note.ListEdit edit -> resizer.onNote(from, link, edit);
+            case Note.PayloadRequest(int bytes) -> {
+                links.ifCurrent(from, link, it -> it.payloadRequest = bytes);
+                effects.payloadRequested(from, link, bytes);
+            }
+            case Note.PendingSteps theirs ->
+                links.ifCurrent(from, link, it -> upgrades.onSteps(it, theirs.steps(), now));
+            case Note.Finish _ -> links.ifCurrent(from, link, _ -> upgrades.onFinish(now));
         }
     }
 

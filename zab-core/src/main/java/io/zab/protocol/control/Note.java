@@ -11,23 +11,29 @@ import org.jspecify.annotations.Nullable;
 
 /** What one node sends to another beside the protocol's messages. A note is lost if its link breaks. */
 public sealed interface Note {
+    /** A note that the protocol thread handles. The others are handled on arrival. */
+    sealed interface Queued extends Note {}
+
+    /** A note that {@link Control} handles. */
+    sealed interface ForControl extends Queued {}
+
     /** Passes a voter change to the leader. */
-    record Change(long id, VoterChange change, long timeoutNanos) implements Note {}
+    record Change(long id, VoterChange change, long timeoutNanos) implements ForControl {}
 
     /** Replies to a {@link Change}. */
-    record Changed(long id, ChangeOutcome outcome) implements Note {}
+    record Changed(long id, ChangeOutcome outcome) implements ForControl {}
 
     /** States the payload limit that the sender asks for, or 0. */
-    record PayloadRequest(int bytes) implements Note {}
+    record PayloadRequest(int bytes) implements ForControl {}
 
     /** States whether the sender follows an edit of its peer list. */
-    record ListEdit(boolean open) implements Note {}
+    record ListEdit(boolean open) implements ForControl {}
 
     /** States the sender's standing, on each new link and after each change. */
-    record OwnStanding(Standing standing) implements Note {}
+    record OwnStanding(Standing standing) implements ForControl {}
 
     /** States whether the sender has lost files of its data directory, after each change. A new link begins with none. */
-    record FilesLost(Extent extent) implements Note {
+    record FilesLost(Extent extent) implements ForControl {
         /** The order is that of the codes on the wire. */
         public enum Extent {
             NONE,
@@ -38,28 +44,28 @@ public sealed interface Note {
     }
 
     /** Lists the sender's pending steps, and replaces its earlier list. */
-    record PendingSteps(List<UpgradeStep> steps) implements Note {}
+    record PendingSteps(List<UpgradeStep> steps) implements ForControl {}
 
     /** Asks a voter to lift its holds for a moment, because an operator is finishing the upgrade. */
-    record Finish() implements Note {}
+    record Finish() implements ForControl {}
 
     /** States the layout of a mount's commands, on each new link. The driver handles it. */
-    record Layout(int mount, ByteBuffer compressed) implements Note {}
+    record Layout(int mount, ByteBuffer compressed) implements Queued {}
 
     /** States how far a leader has applied the log, if that is before a read index that it sends. The driver handles it. */
-    record LeaderApplied(Zxid position) implements Note {}
+    record LeaderApplied(Zxid position) implements Queued {}
 
     /** Asks a voter to lead, because the leader has been before this commit point for a lease. The driver handles it. */
-    record LeaderLags(Zxid position) implements Note {}
+    record LeaderLags(Zxid position) implements Queued {}
 
     /** Agrees to a {@link LeaderLags}. The driver handles it. */
-    record Volunteer() implements Note {}
+    record Volunteer() implements Queued {}
 
     /** Replies to a {@link LeaderLags} that the sender keeps up, but has handed over too recently to lead. The driver handles it. */
-    record KeepsUp() implements Note {}
+    record KeepsUp() implements Queued {}
 
     /** States which later additions the sender understands, before its standing on each new link. */
-    record Abilities(int bits) implements Note {
+    record Abilities(int bits) implements Queued {
         // Bit 1 is reserved, because 0.16.0 sets it.
 
         /** The sender's transport carries a {@code TimedPing}. */
@@ -74,7 +80,7 @@ public sealed interface Note {
         public static final int COMMANDS_MAX = 1024;
 
         public Zxid last() {
-            return commands.get(commands.size() - 1);
+            return commands.getLast();
         }
     }
 
@@ -91,10 +97,10 @@ public sealed interface Note {
     }
 
     /** Asks the leader to transfer its leadership. */
-    record Move(long id, PeerId target) implements Note {}
+    record Move(long id, PeerId target) implements ForControl {}
 
     /** Replies to a {@link Move}. The failure is null if the target leads. */
-    record Moved(long id, @Nullable String failure) implements Note {}
+    record Moved(long id, @Nullable String failure) implements ForControl {}
 
     /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
     record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {

@@ -72,66 +72,74 @@ final class NoteCodec {
     static byte[] encode(Note note) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            if (note instanceof Note.Change request) {
-                writeHead(out, REQUEST, request.id());
-                writeIds(out, request.change().added());
-                writeIds(out, request.change().removed());
-                out.writeBoolean(request.change().isSettingsUpdated());
-                out.writeLong(request.timeoutNanos());
-            } else if (note instanceof Note.PayloadRequest request) {
-                out.writeByte(PAYLOAD_REQUEST);
-                out.writeInt(request.bytes());
-            } else if (note instanceof Note.PendingSteps pending) {
-                writeSteps(out, pending.steps());
-            } else if (note instanceof Note.LeaderApplied report) {
-                writeHead(out, LEADER_APPLIED, report.position().value());
-            } else if (note instanceof Note.LeaderLags lag) {
-                writeHead(out, LEADER_LAGS, lag.position().value());
-            } else if (note instanceof Note.Volunteer) {
-                out.writeByte(VOLUNTEER);
-            } else if (note instanceof Note.KeepsUp) {
-                out.writeByte(KEEPS_UP);
-            } else if (note instanceof Note.Abilities abilities) {
-                out.writeByte(ABILITIES);
-                out.writeInt(abilities.bits());
-            } else if (note instanceof Note.FailureQuestion question) {
-                out.writeByte(FAILURE_QUESTION);
-                for (Zxid command : question.commands()) {
-                    out.writeLong(command.value());
+            switch (note) {
+                case Note.Change request -> {
+                    writeHead(out, REQUEST, request.id());
+                    writeIds(out, request.change().added());
+                    writeIds(out, request.change().removed());
+                    out.writeBoolean(request.change().isSettingsUpdated());
+                    out.writeLong(request.timeoutNanos());
                 }
-            } else if (note instanceof Note.FailureAnswer answer) {
-                writeHead(out, FAILURE_ANSWER, answer.last().value());
-                out.writeByte(FINDINGS.indexOf(answer.finding()));
-            } else if (note instanceof Note.Move request) {
-                writeHead(out, MOVE, request.id());
-                out.writeShort(request.target().value());
-            } else if (note instanceof Note.Moved reply) {
-                writeHead(out, MOVED, reply.id());
-                out.writeBoolean(reply.failure() != null);
-                if (reply.failure() != null) {
-                    writeReason(out, reply.failure());
+                case Note.PayloadRequest request -> {
+                    out.writeByte(PAYLOAD_REQUEST);
+                    out.writeInt(request.bytes());
                 }
-            } else if (note instanceof Note.Finish) {
-                out.writeByte(FINISH);
-            } else if (note instanceof Note.ListEdit edit) {
-                out.writeByte(LIST_EDIT);
-                out.writeBoolean(edit.open());
-            } else if (note instanceof Note.OwnStanding own) {
-                out.writeByte(STANDING);
-                out.writeByte(STANDINGS.indexOf(own.standing()));
-            } else if (note instanceof Note.FilesLost lost) {
-                out.writeByte(FILES_LOST);
-                out.writeByte(EXTENTS.indexOf(lost.extent()));
-            } else if (note instanceof Note.Transfer transfer) {
-                writeHead(out, TRANSFER + STEPS.indexOf(transfer.step()), transfer.position());
-                out.writeInt(transfer.index());
-                writeRest(out, transfer.bytes());
-            } else if (note instanceof Note.Layout layout) {
-                out.writeByte(LAYOUT);
-                out.writeShort(layout.mount());
-                writeRest(out, layout.compressed());
-            } else {
-                writeReply(out, (Note.Changed) note);
+                case Note.PendingSteps pending -> writeSteps(out, pending.steps());
+                case Note.LeaderApplied report ->
+                    writeHead(out, LEADER_APPLIED, report.position().value());
+                case Note.LeaderLags lag ->
+                    writeHead(out, LEADER_LAGS, lag.position().value());
+                case Note.Volunteer _ -> out.writeByte(VOLUNTEER);
+                case Note.KeepsUp _ -> out.writeByte(KEEPS_UP);
+                case Note.Abilities abilities -> {
+                    out.writeByte(ABILITIES);
+                    out.writeInt(abilities.bits());
+                }
+                case Note.FailureQuestion question -> {
+                    out.writeByte(FAILURE_QUESTION);
+                    for (Zxid command : question.commands()) {
+                        out.writeLong(command.value());
+                    }
+                }
+                case Note.FailureAnswer answer -> {
+                    writeHead(out, FAILURE_ANSWER, answer.last().value());
+                    out.writeByte(FINDINGS.indexOf(answer.finding()));
+                }
+                case Note.Move request -> {
+                    writeHead(out, MOVE, request.id());
+                    out.writeShort(request.target().value());
+                }
+                case Note.Moved reply -> {
+                    writeHead(out, MOVED, reply.id());
+                    out.writeBoolean(reply.failure() != null);
+                    if (reply.failure() != null) {
+                        writeReason(out, reply.failure());
+                    }
+                }
+                case Note.Finish _ -> out.writeByte(FINISH);
+                case Note.ListEdit edit -> {
+                    out.writeByte(LIST_EDIT);
+                    out.writeBoolean(edit.open());
+                }
+                case Note.OwnStanding own -> {
+                    out.writeByte(STANDING);
+                    out.writeByte(STANDINGS.indexOf(own.standing()));
+                }
+                case Note.FilesLost lost -> {
+                    out.writeByte(FILES_LOST);
+                    out.writeByte(EXTENTS.indexOf(lost.extent()));
+                }
+                case Note.Transfer transfer -> {
+                    writeHead(out, TRANSFER + STEPS.indexOf(transfer.step()), transfer.position());
+                    out.writeInt(transfer.index());
+                    writeRest(out, transfer.bytes());
+                }
+                case Note.Layout layout -> {
+                    out.writeByte(LAYOUT);
+                    out.writeShort(layout.mount());
+                    writeRest(out, layout.compressed());
+                }
+                case Note.Changed reply -> writeReply(out, reply);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -146,20 +154,24 @@ final class NoteCodec {
     }
 
     private static void writeReply(DataOutputStream out, Note.Changed reply) throws IOException {
-        if (reply.outcome() instanceof ChangeOutcome.Applied applied) {
-            writeHead(out, APPLIED, reply.id());
-            writeIds(out, applied.members().voters());
-            writeIds(out, applied.members().pendingVoters());
-            writeIds(out, applied.members().observers());
-            out.writeByte(applied.members().level());
-        } else if (reply.outcome() instanceof ChangeOutcome.NotApplied refused) {
-            writeHead(out, NOT_APPLIED, reply.id());
-            writeReason(out, refused.reason());
-            out.writeByte(REDIRECTS.indexOf(refused.redirect()));
-            out.writeByte(CAUSES.indexOf(refused.cause()));
-        } else {
-            writeHead(out, UNKNOWN, reply.id());
-            writeReason(out, ((ChangeOutcome.Unknown) reply.outcome()).reason());
+        switch (reply.outcome()) {
+            case ChangeOutcome.Applied applied -> {
+                writeHead(out, APPLIED, reply.id());
+                writeIds(out, applied.members().voters());
+                writeIds(out, applied.members().pendingVoters());
+                writeIds(out, applied.members().observers());
+                out.writeByte(applied.members().level());
+            }
+            case ChangeOutcome.NotApplied refused -> {
+                writeHead(out, NOT_APPLIED, reply.id());
+                writeReason(out, refused.reason());
+                out.writeByte(REDIRECTS.indexOf(refused.redirect()));
+                out.writeByte(CAUSES.indexOf(refused.cause()));
+            }
+            case ChangeOutcome.Unknown(String reason) -> {
+                writeHead(out, UNKNOWN, reply.id());
+                writeReason(out, reason);
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The current link to each peer, and what is known for as long as it lasts. */
@@ -52,6 +53,14 @@ final class NoteLinks {
     @Nullable
     Link to(PeerId peer) {
         return links.get(peer);
+    }
+
+    /** Runs the action unless the link with this number has ended. */
+    void ifCurrent(PeerId peer, long number, Consumer<Link> action) {
+        Link link = to(peer);
+        if (link != null && link.number == number) {
+            action.accept(link);
+        }
     }
 
     void sendToAll(Note note) {

@@ -56,12 +56,20 @@ final class RequestedActivation {
         if (theirs.id() != own.id() || !theirs.name().equals(own.name())) {
             return;
         }
-        if (announcement instanceof Announcement.Request && theirs.version() > active) {
-            replyDue = true;
-            // Earlier replies may be replayed ones, whose lists of observers are out of date.
-            requestApplied |= requestSent && peer.equals(self);
-        } else if (announcement instanceof Announcement.Reply reply && requestApplied) {
-            replies.put(peer, reply);
+        switch (announcement) {
+            case Announcement.Request _ -> {
+                if (theirs.version() > active) {
+                    replyDue = true;
+                    // Earlier replies may be replayed ones, whose lists of observers are out of date.
+                    requestApplied |= requestSent && peer.equals(self);
+                }
+            }
+            case Announcement.Reply reply -> {
+                if (requestApplied) {
+                    replies.put(peer, reply);
+                }
+            }
+            case Announcement.Runs _ -> {}
         }
     }
 

@@ -1,6 +1,5 @@
 package io.zab.protocol.control;
 
-import io.zab.PeerId;
 import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,19 +72,15 @@ final class Upgrades {
         recheck(now);
     }
 
-    void onNote(PeerId from, long number, Note note, long now) {
-        NoteLinks.Link link = links.to(from);
-        if (link == null || link.number != number) {
-            return;
-        }
-        if (note instanceof Note.PendingSteps theirs && !theirs.steps().equals(link.stepsReceived)) {
-            link.stepsReceived = theirs.steps();
+    void onSteps(NoteLinks.Link link, List<UpgradeStep> steps, long now) {
+        if (!steps.equals(link.stepsReceived)) {
+            link.stepsReceived = steps;
             recheck(now);
-        } else if (note instanceof Note.PayloadRequest request) {
-            link.payloadRequest = request.bytes();
-        } else if (note instanceof Note.Finish) {
-            releasedUntil = now + RELEASE_NANOS;
         }
+    }
+
+    void onFinish(long now) {
+        releasedUntil = now + RELEASE_NANOS;
     }
 
     boolean isIdle() {

@@ -180,32 +180,45 @@ public final class ReplicaControl {
 
     /** Reports a record of the batch that ends at {@code position}, once that batch is applied. */
     public synchronized void applied(PeerId from, CheckRecord record, Zxid position, PeerMembers members, long now) {
-        if (record instanceof Prepare prepare && !isReplaying() && takesPart(prepare.atStart(), members)) {
-            planner.onPrepare(prepare.atStart(), now);
-            start.onPrepare(position);
-            effects.prepare(position, prepare.atStart());
-        } else if (record instanceof Prepared reply) {
-            prepared.put(from, reply);
-            if (!isReplaying() && (from.equals(self) || members.voters().contains(from))) {
-                start.onPrepared(from, reply);
+        switch (record) {
+            case Prepare prepare -> {
+                if (!isReplaying() && takesPart(prepare.atStart(), members)) {
+                    planner.onPrepare(prepare.atStart(), now);
+                    start.onPrepare(position);
+                    effects.prepare(position, prepare.atStart());
+                }
             }
-        } else if (record instanceof Compare compare && !compare.prepare().isBefore(current.position)) {
-            begin(compare, position, members, now);
-        } else if (record instanceof Digest digest) {
-            current.add(from, digest);
-        } else if (record instanceof Reported report) {
-            if (isScanning()) {
-                planner.onScanProgress(now);
+            case Prepared reply -> {
+                prepared.put(from, reply);
+                if (!isReplaying() && (from.equals(self) || members.voters().contains(from))) {
+                    start.onPrepared(from, reply);
+                }
             }
-            onReported(from, report, members);
-        } else if (record instanceof Probe && !isReplaying()) {
-            planner.probe(position, now);
-        } else if (record instanceof Probed reply) {
-            planner.onProbed(from, reply, current);
-        } else if (record instanceof Repair request && !isReplaying()) {
-            onRepair(request, position);
-        } else if (record instanceof Repaired outcome) {
-            repaired.put(from, outcome);
+            case Compare compare -> {
+                if (!compare.prepare().isBefore(current.position)) {
+                    begin(compare, position, members, now);
+                }
+            }
+            case Digest digest -> current.add(from, digest);
+            case Reported report -> {
+                if (isScanning()) {
+                    planner.onScanProgress(now);
+                }
+                onReported(from, report, members);
+            }
+            case Probe _ -> {
+                if (!isReplaying()) {
+                    planner.probe(position, now);
+                }
+            }
+            case Probed reply -> planner.onProbed(from, reply, current);
+            case Repair request -> {
+                if (!isReplaying()) {
+                    onRepair(request, position);
+                }
+            }
+            case Repaired outcome -> repaired.put(from, outcome);
+            case CheckRecord.TakeSnapshot _ -> {}
         }
     }
 

@@ -109,41 +109,46 @@ public final class RequestExceptions {
      */
     public ZabException proposalFailed(
             Outcome outcome, Duration deadline, long sequence, PeerStatus then, @Nullable String stoppedBy) {
-        if (outcome instanceof Outcome.NotApplied notApplied) {
-            if (notApplied.cause() == Outcome.Cause.FILES_LOST) {
-                return new StorageLowException(
-                        NOT_APPLIED
-                                + "the leader and a majority of the voters have lost files of their data directories, so no"
-                                + " disk would keep the write. Phase: not accepted. Write a backup before you restart any of them");
-            }
-            if (notApplied.cause() == Outcome.Cause.TOO_LARGE) {
-                return tooLarge("exceeds the limit of the cluster that " + nodeLabel() + " has just joined");
-            }
-            if (notApplied.cause() == Outcome.Cause.DEADLINE) {
-                return new DeadlinePassedException("Not applied: the deadline of " + Nanos.millis(deadline)
-                        + " ms passed before a leader accepted the request. Phase: queued at " + position(then)
-                        + ". Retrying is safe");
-            }
-            return new NodeClosedException("Not applied: " + describeEnd(stoppedBy)
-                    + " before a leader accepted the request. Phase: queued at " + position(then)
-                    + ". Retrying on another node is safe");
-        }
-        if (outcome instanceof Outcome.Unknown unknown) {
-            String what = unknown.cause() == Outcome.Cause.DEADLINE
-                    ? "the deadline of " + Nanos.millis(deadline) + " ms passed"
-                    : describeEnd(stoppedBy);
-            return new OutcomeUnknownException("Outcome unknown: " + what
-                    + " after the request was sent to a leader. Phase: sent as request " + sequence + " of "
-                    + position(then)
-                    + ", not yet applied here. The request may still be applied, at most once. Retry only if"
-                    + " it is idempotent; otherwise wait until a later proposal from this node is applied,"
-                    + " then check the state");
-        }
-        return new ResultLostException(
-                "Result lost: the command ran exactly once, and the state machine may have rejected it. "
+        return switch (outcome) {
+            case Outcome.NotApplied(Outcome.Cause cause) -> notApplied(cause, deadline, then, stoppedBy);
+            case Outcome.Unknown unknown -> {
+                String what = unknown.cause() == Outcome.Cause.DEADLINE
+                        ? "the deadline of " + Nanos.millis(deadline) + " ms passed"
+                        : describeEnd(stoppedBy);
+                yield new OutcomeUnknownException("Outcome unknown: " + what
+                        + " after the request was sent to a leader. Phase: sent as request " + sequence + " of "
                         + position(then)
-                        + " caught up from a snapshot that includes request " + sequence
-                        + ". Phase: applied. Do not retry before you have read its effect from the state");
+                        + ", not yet applied here. The request may still be applied, at most once. Retry only if"
+                        + " it is idempotent; otherwise wait until a later proposal from this node is applied,"
+                        + " then check the state");
+            }
+            case Outcome.ResultLost _ ->
+                new ResultLostException(
+                        "Result lost: the command ran exactly once, and the state machine may have rejected it. "
+                                + position(then)
+                                + " caught up from a snapshot that includes request " + sequence
+                                + ". Phase: applied. Do not retry before you have read its effect from the state");
+        };
+    }
+
+    private ZabException notApplied(
+            Outcome.Cause cause, Duration deadline, PeerStatus then, @Nullable String stoppedBy) {
+        if (cause == Outcome.Cause.FILES_LOST) {
+            return new StorageLowException(NOT_APPLIED
+                    + "the leader and a majority of the voters have lost files of their data directories, so no"
+                    + " disk would keep the write. Phase: not accepted. Write a backup before you restart any of them");
+        }
+        if (cause == Outcome.Cause.TOO_LARGE) {
+            return tooLarge("exceeds the limit of the cluster that " + nodeLabel() + " has just joined");
+        }
+        if (cause == Outcome.Cause.DEADLINE) {
+            return new DeadlinePassedException("Not applied: the deadline of " + Nanos.millis(deadline)
+                    + " ms passed before a leader accepted the request. Phase: queued at " + position(then)
+                    + ". Retrying is safe");
+        }
+        return new NodeClosedException("Not applied: " + describeEnd(stoppedBy)
+                + " before a leader accepted the request. Phase: queued at " + position(then)
+                + ". Retrying on another node is safe");
     }
 
     /**

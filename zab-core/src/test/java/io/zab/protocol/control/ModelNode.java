@@ -269,8 +269,8 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         ModelNode other = cluster.running.get(to);
         return other != null
                 && other.inputs.add(() -> {
-                    if (other.links.getOrDefault(id, 0L) == link) {
-                        other.control.note(id, link, note);
+                    if (other.links.getOrDefault(id, 0L) == link && note instanceof Note.ForControl forControl) {
+                        other.control.note(id, link, forControl);
                     }
                 });
     }

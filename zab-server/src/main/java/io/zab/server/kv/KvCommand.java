@@ -13,6 +13,10 @@ public sealed interface KvCommand {
     /** The maximum payload length, enough for a put with the longest key and value. */
     int PAYLOAD_BYTES_MAX = VALUE_BYTES_MAX + Keys.BYTES_MAX + 64;
 
+    String key();
+
+    Condition condition();
+
     /** Sets a key. */
     record Put(String key, byte[] value, Condition condition) implements KvCommand {}
 
@@ -21,12 +25,13 @@ public sealed interface KvCommand {
 
     /** Encodes a kind byte, the condition, the length-prefixed key and, for a put, the value. */
     default byte[] encode() {
-        if (this instanceof Put put) {
-            ByteBuffer out = header('P', put.key, put.condition, put.value.length);
-            return out.put(put.value).array();
-        }
-        Delete delete = (Delete) this;
-        return header('D', delete.key, delete.condition, 0).array();
+        return switch (this) {
+            case Put put ->
+                header('P', put.key, put.condition, put.value.length)
+                        .put(put.value)
+                        .array();
+            case Delete delete -> header('D', delete.key, delete.condition, 0).array();
+        };
     }
 
     private static ByteBuffer header(char kind, String key, Condition condition, int more) {
@@ -34,9 +39,14 @@ public sealed interface KvCommand {
         long expected = condition instanceof Condition.ChangedAt changed
                 ? changed.zxid().value()
                 : 0;
+        char conditionKind = switch (condition) {
+            case Condition.Absent _ -> 'A';
+            case Condition.ChangedAt _ -> expected > 0 ? 'Z' : '-';
+            case Condition.Always _ -> '-';
+        };
         ByteBuffer out = ByteBuffer.allocate(1 + 1 + 8 + 2 + keyBytes.length + more);
         out.put((byte) kind);
-        out.put((byte) (condition instanceof Condition.Absent ? 'A' : expected > 0 ? 'Z' : '-'));
+        out.put((byte) conditionKind);
         return out.putLong(expected).putShort((short) keyBytes.length).put(keyBytes);
     }
 

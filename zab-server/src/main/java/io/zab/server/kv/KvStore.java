@@ -54,20 +54,14 @@ public final class KvStore implements StateMachine, ServerStore, SizedState {
         Zxid now = transaction.zxid();
         KvCommand command = KvCommand.decode(transaction.payload());
         KvState before = state;
-        if (command instanceof KvCommand.Put put) {
-            KvEntry present = before.get(put.key());
-            if (!put.condition().holds(present)) {
-                return refuse(now, present);
-            }
-            state = before.with(now, new KvEntry(put.key(), now, put.value()));
-            return done(present);
-        }
-        KvCommand.Delete delete = (KvCommand.Delete) command;
-        KvEntry present = before.get(delete.key());
-        if (!delete.condition().holds(present)) {
+        KvEntry present = before.get(command.key());
+        if (!command.condition().holds(present)) {
             return refuse(now, present);
         }
-        state = before.without(now, delete.key());
+        state = switch (command) {
+            case KvCommand.Put put -> before.with(now, new KvEntry(put.key(), now, put.value()));
+            case KvCommand.Delete delete -> before.without(now, delete.key());
+        };
         return done(present);
     }
 

@@ -40,20 +40,25 @@ public final class KeyValueModel<V>
 
     @Override
     public @Nullable State<V> step(State<V> state, KeyValueInput<V> input, KeyValueOutput<V> output) {
-        if (input instanceof KeyValueInput.Put<V> put) {
-            if (output instanceof KeyValueOutput.Written<V> written) {
-                return change(whereHolds(put.condition(), state), put.value(), written.version());
-            }
-            return refuse(state, put.condition(), output);
-        }
-        if (input instanceof KeyValueInput.Delete<V> delete) {
-            if (output instanceof KeyValueOutput.Removed<V> removed) {
-                State<V> before = whereHolds(delete.condition(), state);
-                boolean existed = before != null && before.value != null;
-                return removed.existed() == existed ? change(before, null, removed.version()) : null;
-            }
-            return refuse(state, delete.condition(), output);
-        }
+        return switch (input) {
+            case KeyValueInput.Put<V> put ->
+                output instanceof KeyValueOutput.Written<V> written
+                        ? change(whereHolds(put.condition(), state), put.value(), written.version())
+                        : refuse(state, put.condition(), output);
+            case KeyValueInput.Delete<V> delete ->
+                output instanceof KeyValueOutput.Removed<V> removed
+                        ? remove(whereHolds(delete.condition(), state), removed)
+                        : refuse(state, delete.condition(), output);
+            case KeyValueInput.Get<V> _ -> get(state, output);
+        };
+    }
+
+    private @Nullable State<V> remove(@Nullable State<V> before, KeyValueOutput.Removed<V> removed) {
+        boolean existed = before != null && before.value != null;
+        return removed.existed() == existed ? change(before, null, removed.version()) : null;
+    }
+
+    private @Nullable State<V> get(State<V> state, KeyValueOutput<V> output) {
         if (output instanceof KeyValueOutput.Found<V> found) {
             return found.value().equals(state.value) ? at(state, found.version()) : null;
         }
@@ -62,13 +67,12 @@ public final class KeyValueModel<V>
 
     @Override
     public @Nullable State<V> stepUnseen(State<V> state, KeyValueInput<V> input) {
-        if (input instanceof KeyValueInput.Put<V> put) {
-            return change(whereHolds(put.condition(), state), put.value(), null);
-        }
-        if (input instanceof KeyValueInput.Delete<V> delete && state.value != null) {
-            return change(whereHolds(delete.condition(), state), null, null);
-        }
-        return null;
+        return switch (input) {
+            case KeyValueInput.Put<V> put -> change(whereHolds(put.condition(), state), put.value(), null);
+            case KeyValueInput.Delete<V> delete ->
+                state.value == null ? null : change(whereHolds(delete.condition(), state), null, null);
+            case KeyValueInput.Get<V> _ -> null;
+        };
     }
 
     @Override
@@ -80,16 +84,13 @@ public final class KeyValueModel<V>
 
     @Override
     public boolean tooLate(State<V> state, KeyValueInput<V> input, KeyValueOutput<V> output) {
-        if (output instanceof KeyValueOutput.Found<V> found) {
-            return passed(state, found.version(), false);
-        }
-        if (output instanceof KeyValueOutput.Written<V> written) {
-            return passed(state, written.version(), true);
-        }
-        if (output instanceof KeyValueOutput.Removed<V> removed) {
-            return passed(state, removed.version(), true);
-        }
-        return output instanceof KeyValueOutput.RefusedAt<V> refused && passed(state, refused.present(), false);
+        return switch (output) {
+            case KeyValueOutput.Found<V> found -> passed(state, found.version(), false);
+            case KeyValueOutput.Written<V> written -> passed(state, written.version(), true);
+            case KeyValueOutput.Removed<V> removed -> passed(state, removed.version(), true);
+            case KeyValueOutput.RefusedAt<V> refused -> passed(state, refused.present(), false);
+            case KeyValueOutput.Missing<V> _, KeyValueOutput.Refused<V> _ -> false;
+        };
     }
 
     private static <V> boolean passed(State<V> state, @Nullable Zxid version, boolean becomes) {
@@ -126,16 +127,12 @@ public final class KeyValueModel<V>
 
     /** Returns the state, refined by the assumption that the condition holds, or null if it cannot hold. */
     private static <V> @Nullable State<V> whereHolds(Condition<V> condition, State<V> state) {
-        if (condition instanceof Condition.Always<V>) {
-            return state;
-        }
-        if (condition instanceof Condition.Absent<V>) {
-            return state.value == null ? state : null;
-        }
-        if (condition instanceof Condition.VersionIs<V> is) {
-            return state.value == null ? null : at(state, is.version());
-        }
-        return condition instanceof Condition.ValueIs<V> is && is.value().equals(state.value) ? state : null;
+        return switch (condition) {
+            case Condition.Always<V> _ -> state;
+            case Condition.Absent<V> _ -> state.value == null ? state : null;
+            case Condition.VersionIs<V> is -> state.value == null ? null : at(state, is.version());
+            case Condition.ValueIs<V> is -> is.value().equals(state.value) ? state : null;
+        };
     }
 
     /** Whether the condition can be false in this state. */

@@ -53,16 +53,8 @@ public final class SampleMessages {
 
     /** Returns the number that a sample message was created with. */
     public static long numberOf(Message message) {
-        if (message instanceof Message.Ack ack) {
-            return ack.session();
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            return heartbeat.session();
-        } else if (message instanceof Message.Records records) {
-            return records.session();
-        } else if (message instanceof Message.SnapshotChunk chunk) {
-            return chunk.session();
-        } else if (message instanceof Message.Forward forward) {
-            return forward.session();
+        if (message instanceof Message.InSession sample) {
+            return sample.session();
         }
         throw new IllegalArgumentException("Not a sample message: " + message);
     }

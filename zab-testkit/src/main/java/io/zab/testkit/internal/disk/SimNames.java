@@ -116,15 +116,14 @@ final class SimNames {
     }
 
     private void makeDurable(Change change) {
-        if (change instanceof Change.Folder folder) {
-            durableFolders.add(folder.name);
-        } else if (change instanceof Change.Put put) {
-            durableFiles.put(put.name, put.inode);
-        } else if (change instanceof Change.Remove remove) {
-            durableFiles.remove(remove.name);
-        } else if (change instanceof Change.Rename rename) {
-            durableFiles.remove(rename.from);
-            durableFiles.put(rename.to, rename.inode);
+        switch (change) {
+            case Change.Folder folder -> durableFolders.add(folder.name);
+            case Change.Put put -> durableFiles.put(put.name, put.inode);
+            case Change.Remove remove -> durableFiles.remove(remove.name);
+            case Change.Rename rename -> {
+                durableFiles.remove(rename.from);
+                durableFiles.put(rename.to, rename.inode);
+            }
         }
     }
 
@@ -196,12 +195,11 @@ final class SimNames {
         others.files.forEach((name, inode) -> files.put(name, same.apply(inode)));
         others.durableFiles.forEach((name, inode) -> durableFiles.put(name, same.apply(inode)));
         for (Pending one : others.pending) {
-            Change change = one.change;
-            if (change instanceof Change.Put put) {
-                change = new Change.Put(put.name, same.apply(put.inode));
-            } else if (change instanceof Change.Rename rename) {
-                change = new Change.Rename(rename.from, rename.to, same.apply(rename.inode));
-            }
+            Change change = switch (one.change) {
+                case Change.Put put -> new Change.Put(put.name, same.apply(put.inode));
+                case Change.Rename rename -> new Change.Rename(rename.from, rename.to, same.apply(rename.inode));
+                case Change.Folder _, Change.Remove _ -> one.change;
+            };
             pending.add(new Pending(one.folder, change));
         }
     }

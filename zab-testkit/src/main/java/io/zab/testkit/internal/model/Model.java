@@ -87,7 +87,7 @@ public final class Model {
 
     /** Returns the last committed batch. */
     public ModelBatch committed() {
-        return committed.get(committed.size() - 1);
+        return committed.getLast();
     }
 
     /** Whether this batch is committed. */
@@ -196,24 +196,32 @@ public final class Model {
     /** Records that {@code peer} submitted a storage operation. */
     public void asked(ModelPeer peer, long number, StoreOp op) {
         ModelBatch batch = null;
-        if (op instanceof StoreOp.Append append) {
-            batch = append(peer, append.batch());
-        } else if (op instanceof StoreOp.Truncate truncate) {
-            ModelBatch to = requireBatch(peer, truncate.to(), "truncate to");
-            truncate(peer, to, false);
-            batch = to;
-        } else if (op instanceof StoreOp.InstallSnapshot install) {
-            batch = requireBatch(peer, install.header().zxid(), "install a snapshot at");
-            truncate(peer, batch, true);
-            peer.submitted.become(batch);
-        } else if (op instanceof StoreOp.SavePromise save) {
-            observer.promise(peer, save.promise());
-            peer.promised = save.promise();
-        } else if (op instanceof StoreOp.Condemn && !peer.rolledBack) {
-            throw Violation.of("B9", "%s marks its directory as rolled back, but it was not", peer);
-        } else if (op instanceof StoreOp.PublishSnapshot publish) {
-            requireBatch(peer, publish.snapshot(), "publish a snapshot at");
-            observer.snapshot(peer, publish.snapshot());
+        switch (op) {
+            case StoreOp.Append append -> batch = append(peer, append.batch());
+            case StoreOp.Truncate truncate -> {
+                ModelBatch to = requireBatch(peer, truncate.to(), "truncate to");
+                truncate(peer, to, false);
+                batch = to;
+            }
+            case StoreOp.InstallSnapshot install -> {
+                batch = requireBatch(peer, install.header().zxid(), "install a snapshot at");
+                truncate(peer, batch, true);
+                peer.submitted.become(batch);
+            }
+            case StoreOp.SavePromise save -> {
+                observer.promise(peer, save.promise());
+                peer.promised = save.promise();
+            }
+            case StoreOp.Condemn _ -> {
+                if (!peer.rolledBack) {
+                    throw Violation.of("B9", "%s marks its directory as rolled back, but it was not", peer);
+                }
+            }
+            case StoreOp.PublishSnapshot publish -> {
+                requireBatch(peer, publish.snapshot(), "publish a snapshot at");
+                observer.snapshot(peer, publish.snapshot());
+            }
+            case StoreOp.ReceiveChunk _ -> {}
         }
         if (!(op instanceof StoreOp.ReceiveChunk)) {
             peer.pending.add(new ModelPeer.Pending(number, op, batch));
@@ -321,7 +329,7 @@ public final class Model {
         for (ModelBatch at = batch; at != null && at.depth() >= committed.size(); at = at.parent()) {
             path.add(at);
         }
-        ModelBatch joint = path.isEmpty() ? batch : path.get(path.size() - 1).parent();
+        ModelBatch joint = path.isEmpty() ? batch : path.getLast().parent();
         if (joint != committed()) {
             throw Violation.of(
                     "S20",

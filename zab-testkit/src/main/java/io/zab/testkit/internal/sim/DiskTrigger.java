@@ -16,22 +16,15 @@ enum DiskTrigger {
 
     /** Classifies an operation. Returns null for an append, which is one write and one sync. */
     static @Nullable DiskTrigger of(StoreOp op) {
-        if (op instanceof StoreOp.SavePromise) {
-            return EPOCH_ACCEPTED;
-        }
-        if (op instanceof StoreOp.Truncate) {
-            return TRUNCATED;
-        }
-        if (op instanceof StoreOp.ReceiveChunk) {
-            return SNAPSHOT_RECEIVED;
-        }
-        if (op instanceof StoreOp.InstallSnapshot) {
-            return SNAPSHOT_INSTALLED;
-        }
-        if (op instanceof StoreOp.PublishSnapshot) {
-            return SNAPSHOT_PUBLISHED;
-        }
-        return op instanceof StoreOp.Condemn ? MARKED_ROLLED_BACK : null;
+        return switch (op) {
+            case StoreOp.SavePromise _ -> EPOCH_ACCEPTED;
+            case StoreOp.Truncate _ -> TRUNCATED;
+            case StoreOp.ReceiveChunk _ -> SNAPSHOT_RECEIVED;
+            case StoreOp.InstallSnapshot _ -> SNAPSHOT_INSTALLED;
+            case StoreOp.PublishSnapshot _ -> SNAPSHOT_PUBLISHED;
+            case StoreOp.Condemn _ -> MARKED_ROLLED_BACK;
+            case StoreOp.Append _ -> null;
+        };
     }
 
     /** Whether the operation is so rare that a run still makes progress if it almost always fails. */

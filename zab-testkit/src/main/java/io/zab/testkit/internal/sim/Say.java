@@ -15,57 +15,43 @@ public final class Say {
 
     /** Formats a message. */
     public static String message(Message message) {
-        if (message instanceof Message.Notify m) {
-            return "NOTIFY " + m.state() + " own " + m.own().last() + (m.vote() == null ? "" : " vote " + m.vote())
-                    + (m.candidate() ? " candidate" : "")
-                    + (m.leader() == null ? "" : " leader " + m.leader() + " epoch " + m.epoch());
-        } else if (message instanceof Message.LinkPing m) {
-            return "LINKPING heard " + m.heard();
-        } else if (message instanceof Message.TimedPing m) {
-            return "TIMEDPING heard " + m.heard() + " clean " + m.clean() + (m.sawLate() ? " saw a late ping" : "");
-        } else if (message instanceof Message.Forgotten m) {
-            return "FORGOTTEN (" + m.why() + ")";
-        } else if (message instanceof Message.FollowerInfo m) {
-            return "FOLLOWERINFO accepted " + m.promise() + " last " + m.last()
-                    + (m.replacesDamaged() ? " replacing a corrupt directory" : "");
-        } else if (message instanceof Message.NewEpoch m) {
-            return "NEWEPOCH " + m.epoch();
-        } else if (message instanceof Message.AckEpoch m) {
-            return "ACKEPOCH " + m.epoch() + " last " + m.range().last() + " ends "
-                    + m.range().ends() + " knows " + m.knownCommit()
-                    + (m.heardCommit().zxid().isAfter(m.knownCommit().zxid()) ? " heard of " + m.heardCommit() : "")
-                    + (m.witnessed().isEmpty() ? "" : " saw " + sightings(m.witnessed()));
-        } else if (message instanceof Message.Pull m) {
-            return "PULL " + m.epoch() + " last " + m.range().last() + " ends "
-                    + m.range().ends();
-        } else if (message instanceof Message.Reject m) {
-            return "REJECT " + m.reason() + " (" + m.why() + ")";
-        } else if (message instanceof Message.Sync m) {
-            return "SYNC " + plan(m);
-        } else if (message instanceof Message.SnapshotChunk m) {
-            return "SNAPCHUNK " + m.snapshot() + " at " + m.offset() + (m.last() ? " last" : "");
-        } else if (message instanceof Message.ChunkReceived m) {
-            return "SNAPCHUNK-R " + m.snapshot() + " to " + m.offset();
-        } else if (message instanceof Message.Records m) {
-            return "RECORDS" + (m.batch() == null ? "" : " " + range(m.batch())) + " commit " + m.commit();
-        } else if (message instanceof Message.UpToDate m) {
-            return "UPTODATE commit " + m.commit() + " resend barrier " + m.gate();
-        } else if (message instanceof Message.Ack m) {
-            return "ACK " + m.durable();
-        } else if (message instanceof Message.Heartbeat m) {
-            return "HEARTBEAT " + m.sequence() + " commit " + m.commit();
-        } else if (message instanceof Message.HeartbeatAck m) {
-            return "HB-ACK " + m.sequence() + (m.pressing() ? " pressing" : "");
-        } else if (message instanceof Message.HandOver m) {
-            return "HANDOVER to " + m.target() + " commit " + m.commit();
-        } else if (message instanceof Message.Forward m) {
-            return "FORWARD " + m.requests().count();
-        } else if (message instanceof Message.ReadIndex m) {
-            return "READINDEX " + m.id();
-        } else if (message instanceof Message.ReadIndexReply m) {
-            return "READINDEX-R " + m.id() + " point " + m.point();
-        }
-        return message.toString();
+        return switch (message) {
+            case Message.Notify m ->
+                "NOTIFY " + m.state() + " own " + m.own().last() + (m.vote() == null ? "" : " vote " + m.vote())
+                        + (m.candidate() ? " candidate" : "")
+                        + (m.leader() == null ? "" : " leader " + m.leader() + " epoch " + m.epoch());
+            case Message.LinkPing m -> "LINKPING heard " + m.heard();
+            case Message.TimedPing m ->
+                "TIMEDPING heard " + m.heard() + " clean " + m.clean() + (m.sawLate() ? " saw a late ping" : "");
+            case Message.Forgotten m -> "FORGOTTEN (" + m.why() + ")";
+            case Message.FollowerInfo m ->
+                "FOLLOWERINFO accepted " + m.promise() + " last " + m.last()
+                        + (m.replacesDamaged() ? " replacing a corrupt directory" : "");
+            case Message.NewEpoch m -> "NEWEPOCH " + m.epoch();
+            case Message.AckEpoch m ->
+                "ACKEPOCH " + m.epoch() + " last " + m.range().last() + " ends "
+                        + m.range().ends() + " knows " + m.knownCommit()
+                        + (m.heardCommit().zxid().isAfter(m.knownCommit().zxid()) ? " heard of " + m.heardCommit() : "")
+                        + (m.witnessed().isEmpty() ? "" : " saw " + sightings(m.witnessed()));
+            case Message.Pull m ->
+                "PULL " + m.epoch() + " last " + m.range().last() + " ends "
+                        + m.range().ends();
+            case Message.Reject m -> "REJECT " + m.reason() + " (" + m.why() + ")";
+            case Message.Sync m -> "SYNC " + plan(m);
+            case Message.SnapshotChunk m ->
+                "SNAPCHUNK " + m.snapshot() + " at " + m.offset() + (m.last() ? " last" : "");
+            case Message.ChunkReceived m -> "SNAPCHUNK-R " + m.snapshot() + " to " + m.offset();
+            case Message.Records m ->
+                "RECORDS" + (m.batch() == null ? "" : " " + range(m.batch())) + " commit " + m.commit();
+            case Message.UpToDate m -> "UPTODATE commit " + m.commit() + " resend barrier " + m.gate();
+            case Message.Ack m -> "ACK " + m.durable();
+            case Message.Heartbeat m -> "HEARTBEAT " + m.sequence() + " commit " + m.commit();
+            case Message.HeartbeatAck m -> "HB-ACK " + m.sequence() + (m.pressing() ? " pressing" : "");
+            case Message.HandOver m -> "HANDOVER to " + m.target() + " commit " + m.commit();
+            case Message.Forward m -> "FORWARD " + m.requests().count();
+            case Message.ReadIndex m -> "READINDEX " + m.id();
+            case Message.ReadIndexReply m -> "READINDEX-R " + m.id() + " point " + m.point();
+        };
     }
 
     private static String sightings(List<Sighting> sightings) {
@@ -78,12 +64,12 @@ public final class Say {
     }
 
     private static String plan(Message.Sync m) {
-        if (m.plan() instanceof SyncPlan.Diff diff) {
-            return "DIFF after " + diff.after();
-        } else if (m.plan() instanceof SyncPlan.Trunc trunc) {
-            return "TRUNC to " + trunc.to();
-        }
-        return "SNAP " + (m.snapshot() == null ? "?" : m.snapshot().zxid());
+        return switch (m.plan()) {
+            case SyncPlan.Diff diff -> "DIFF after " + diff.after();
+            case SyncPlan.Trunc trunc -> "TRUNC to " + trunc.to();
+            case SyncPlan.Snap _, SyncPlan.Impossible _ ->
+                "SNAP " + (m.snapshot() == null ? "?" : m.snapshot().zxid());
+        };
     }
 
     private static String range(Batch batch) {
@@ -92,22 +78,17 @@ public final class Say {
 
     /** Formats a storage operation. */
     public static String operation(StoreOp op) {
-        if (op instanceof StoreOp.Append append) {
-            return "append " + range(append.batch());
-        } else if (op instanceof StoreOp.SavePromise save) {
-            return "accept epoch " + save.promise();
-        } else if (op instanceof StoreOp.Truncate truncate) {
-            return "truncate to " + truncate.to();
-        } else if (op instanceof StoreOp.ReceiveChunk chunk) {
-            return "receive snapshot " + chunk.snapshot() + " at " + chunk.offset();
-        } else if (op instanceof StoreOp.InstallSnapshot install) {
-            return "install snapshot " + install.header().zxid();
-        } else if (op instanceof StoreOp.PublishSnapshot publish) {
-            return "publish snapshot " + publish.snapshot() + " keeping from " + publish.keepFrom();
-        } else if (op instanceof StoreOp.Condemn marker) {
-            return "mark as rolled back (" + marker.why() + ")";
-        }
-        return op.toString();
+        return switch (op) {
+            case StoreOp.Append append -> "append " + range(append.batch());
+            case StoreOp.SavePromise save -> "accept epoch " + save.promise();
+            case StoreOp.Truncate truncate -> "truncate to " + truncate.to();
+            case StoreOp.ReceiveChunk chunk -> "receive snapshot " + chunk.snapshot() + " at " + chunk.offset();
+            case StoreOp.InstallSnapshot install ->
+                "install snapshot " + install.header().zxid();
+            case StoreOp.PublishSnapshot publish ->
+                "publish snapshot " + publish.snapshot() + " keeping from " + publish.keepFrom();
+            case StoreOp.Condemn marker -> "mark as rolled back (" + marker.why() + ")";
+        };
     }
 
     /** Returns a hash that is the same in every JVM. */

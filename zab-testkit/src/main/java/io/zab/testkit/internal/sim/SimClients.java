@@ -126,10 +126,10 @@ public final class SimClients {
         SimRequest one = (SimRequest) request;
         if (one.complete()) {
             outstanding--;
-            if (outcome instanceof Outcome.NotApplied failed) {
-                requireTrue(failed.cause(), one, one.deadlineNanos());
-            } else if (outcome instanceof Outcome.Unknown failed) {
-                requireTrue(failed.cause(), one, one.deadlineNanos());
+            switch (outcome) {
+                case Outcome.NotApplied failed -> requireTrue(failed.cause(), one, one.deadlineNanos());
+                case Outcome.Unknown failed -> requireTrue(failed.cause(), one, one.deadlineNanos());
+                case Outcome.ResultLost _ -> {}
             }
             environment.note(process.id(), "settle", new TraceDetail(one, " ", outcome), one.number());
             reportOutcome(one, outcome);
@@ -142,13 +142,13 @@ public final class SimClients {
 
     private void reportOutcome(SimRequest request, Outcome outcome) {
         Observer listeners = environment.model().listeners();
-        if (outcome instanceof Outcome.NotApplied) {
-            listeners.notApplied(model, request.number());
-        } else if (outcome instanceof Outcome.Unknown) {
-            listeners.unknown(model, request.number());
-        } else {
-            request.resultLost();
-            listeners.resultLost(model, request.number());
+        switch (outcome) {
+            case Outcome.NotApplied _ -> listeners.notApplied(model, request.number());
+            case Outcome.Unknown _ -> listeners.unknown(model, request.number());
+            case Outcome.ResultLost _ -> {
+                request.resultLost();
+                listeners.resultLost(model, request.number());
+            }
         }
     }
 

@@ -96,15 +96,18 @@ final class SimLogThread {
             boolean writes = false;
             for (int i = 0; i < environment.groupMax() && !queue.isEmpty(); i++) {
                 Waiting next = queue.remove();
-                if (next instanceof Waiting.Op op) {
-                    writes |= !(op.op instanceof StoreOp.ReceiveChunk || op.op instanceof StoreOp.PublishSnapshot);
-                    queuedBytes -= QueueLimits.bytes(op.op);
-                    process.beforeStoreOp(op.op);
-                    store.perform(op.op);
-                    last = op.number;
-                } else if (next instanceof Waiting.Read read) {
-                    ReadResult result = store.read(read.op);
-                    process.answer(read.id, result);
+                switch (next) {
+                    case Waiting.Op op -> {
+                        writes |= !(op.op instanceof StoreOp.ReceiveChunk || op.op instanceof StoreOp.PublishSnapshot);
+                        queuedBytes -= QueueLimits.bytes(op.op);
+                        process.beforeStoreOp(op.op);
+                        store.perform(op.op);
+                        last = op.number;
+                    }
+                    case Waiting.Read read -> {
+                        ReadResult result = store.read(read.op);
+                        process.answer(read.id, result);
+                    }
                 }
             }
             if (last > 0) {

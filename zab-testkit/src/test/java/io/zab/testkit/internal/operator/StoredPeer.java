@@ -304,14 +304,15 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
         Store directory = alive(store);
         for (int i = delaysSnapshots ? Math.min(1, logWork.size()) : logWork.size(); i > 0; i--) {
             LogWork next = logWork.remove();
-            if (next instanceof LogWork.Write write) {
-                if (writeOrder != null) {
-                    writeOrder.perform(write.op);
+            switch (next) {
+                case LogWork.Write write -> {
+                    if (writeOrder != null) {
+                        writeOrder.perform(write.op);
+                    }
+                    directory.perform(write.op);
+                    written = write.number;
                 }
-                directory.perform(write.op);
-                written = write.number;
-            } else if (next instanceof LogWork.Read read) {
-                watched().read(read.id, directory.read(read.op));
+                case LogWork.Read read -> watched().read(read.id, directory.read(read.op));
             }
         }
         if (written > synced) {

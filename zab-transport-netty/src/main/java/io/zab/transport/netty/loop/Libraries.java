@@ -9,6 +9,7 @@ import io.zab.message.HistoryRange;
 import io.zab.message.Message;
 import io.zab.message.Place;
 import io.zab.message.Sighting;
+import io.zab.message.SyncPlan;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
@@ -63,13 +64,18 @@ public final class Libraries {
         }
     }
 
-    /** Encodes and decodes an observation. The first election has none, so the first failover would load its classes. */
+    /**
+     * Encodes and decodes what the first failover would otherwise load and link: an observation, of which the first election has
+     * none, and a sync plan, which only a leader sends.
+     */
     private static void loadFailoverClasses(Hello hello) throws IOException, MalformedFrameException {
         Sighting seen = new Sighting(hello.peer(), hello.opening().storage(), 1, 1, Zxid.of(1, 0));
         HistoryRange range = new HistoryRange(Zxid.NONE, EpochEnds.EMPTY);
         Message ack = new Message.AckEpoch(1, 1, range, Place.NONE, Place.NONE, List.of(seen));
-        byte[] bytes = MessageEncoder.encode(ack).frame().build().toByteArray();
-        var unused = MessageDecoder.decode(hello.peer(), Wire.Frame.parseFrom(bytes), new byte[0]);
+        for (Message message : List.of(ack, new Message.Sync(1, 1, new SyncPlan.Diff(Zxid.NONE), null))) {
+            byte[] bytes = MessageEncoder.encode(message).frame().build().toByteArray();
+            var unused = MessageDecoder.decode(hello.peer(), Wire.Frame.parseFrom(bytes), new byte[0]);
+        }
     }
 
     /** Fails if Netty's TLS classes are missing, as they may be in an application that excludes jars. */

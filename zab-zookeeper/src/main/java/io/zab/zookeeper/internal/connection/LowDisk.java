@@ -28,9 +28,11 @@ final class LowDisk {
     }
 
     static boolean onlyDeletes(Request.Write write) {
-        return write instanceof Request.Multi multi
-                ? multi.parts().stream().allMatch(LowDisk::onlyDeletes)
-                : write instanceof Request.Delete || write instanceof Request.Check;
+        return switch (write) {
+            case Request.Multi multi -> multi.parts().stream().allMatch(LowDisk::onlyDeletes);
+            case Request.Delete _, Request.Check _ -> true;
+            case Request.Create _, Request.SetData _, Request.SetAcl _ -> false;
+        };
     }
 
     /** Like {@link Host#tryWrite}. */

@@ -177,30 +177,27 @@ final class Pipeline {
             answerInOrder(xid, Reply.failed(ErrorCode.MARSHALLING_ERROR), false);
             return;
         }
-        if (request instanceof Request.Read read) {
-            read(xid, read, opCode, body);
-        } else if (request instanceof Request.Write write) {
-            write(xid, write, opCode, body);
-        } else if (request instanceof Request.Sync sync) {
-            Pending pending = enqueue(xid, 2 * body.remaining(), 0);
-            pending.barrier = server.owner().barriers().request();
-            pending.answer = () -> Reply.of(out -> out.writeString(sync.path()));
-            answerReady();
-        } else if (request instanceof Request.Auth auth) {
-            boolean accepted = logins.authenticate(auth);
-            connection.send(Output.reply(xid, 0, accepted ? Reply.OK : Reply.failed(ErrorCode.AUTH_FAILED)));
-            if (!accepted) {
-                connection.finish();
+        switch (request) {
+            case Request.Read read -> read(xid, read, opCode, body);
+            case Request.Write write -> write(xid, write, opCode, body);
+            case Request.Sync sync -> {
+                Pending pending = enqueue(xid, 2 * body.remaining(), 0);
+                pending.barrier = server.owner().barriers().request();
+                pending.answer = () -> Reply.of(out -> out.writeString(sync.path()));
+                answerReady();
             }
-        } else if (request instanceof Request.SaslToken token) {
-            logIn(xid, Objects.requireNonNullElse(token.token(), new byte[0]));
-        } else {
-            switch ((Request.Plain) request) {
-                case PING -> ping();
-                case CLOSE_SESSION -> closeSession(xid);
-                case RECONFIG -> answerInOrder(xid, Reply.failed(ErrorCode.RECONFIG_DISABLED), false);
-                case UNKNOWN -> answerInOrder(xid, Reply.failed(ErrorCode.UNIMPLEMENTED), true);
+            case Request.Auth auth -> {
+                boolean accepted = logins.authenticate(auth);
+                connection.send(Output.reply(xid, 0, accepted ? Reply.OK : Reply.failed(ErrorCode.AUTH_FAILED)));
+                if (!accepted) {
+                    connection.finish();
+                }
             }
+            case Request.SaslToken token -> logIn(xid, Objects.requireNonNullElse(token.token(), new byte[0]));
+            case Request.Plain.PING -> ping();
+            case Request.Plain.CLOSE_SESSION -> closeSession(xid);
+            case Request.Plain.RECONFIG -> answerInOrder(xid, Reply.failed(ErrorCode.RECONFIG_DISABLED), false);
+            case Request.Plain.UNKNOWN -> answerInOrder(xid, Reply.failed(ErrorCode.UNIMPLEMENTED), true);
         }
     }
 

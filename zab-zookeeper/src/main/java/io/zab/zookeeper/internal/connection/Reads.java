@@ -19,6 +19,7 @@ import io.zab.zookeeper.internal.wire.RequestException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Answers reads from the state that the server has reached, and sets their watches. */
@@ -43,24 +44,28 @@ final class Reads {
     /** Estimates the size of the reply, if the tree stays as it is. */
     int expectedBytes(Request.Read request, long session) {
         Tree tree = state.get().tree();
-        long bytes = 0;
-        if (request instanceof Request.GetData get) {
-            ZNode node = tree.find(get.path());
-            bytes = node == null ? 0 : node.dataLength();
-        } else if (request instanceof Request.GetChildren get) {
-            ZNode node = tree.find(get.path());
-            bytes = node == null ? 0 : expectedBytesOfKeys(node.children());
-        } else if (request instanceof Request.GetAcl get) {
-            ZNode node = tree.find(get.path());
-            bytes = node == null ? 0 : node.acl().bytes();
-        } else if (request instanceof Request.GetEphemerals) {
-            bytes = expectedBytesOfKeys(tree.index().ephemeralsOf(session));
-        } else if (request instanceof Request.MultiRead multi) {
-            bytes = multi.parts().stream()
-                    .mapToLong(part -> PART_BYTES + expectedBytes(part, session))
-                    .sum();
-        }
+        long bytes = switch (request) {
+            case Request.GetData get -> sizeOf(tree.find(get.path()), ZNode::dataLength);
+            case Request.GetChildren get -> sizeOf(tree.find(get.path()), node -> expectedBytesOfKeys(node.children()));
+            case Request.GetAcl get ->
+                sizeOf(tree.find(get.path()), node -> node.acl().bytes());
+            case Request.GetEphemerals _ -> expectedBytesOfKeys(tree.index().ephemeralsOf(session));
+            case Request.MultiRead multi ->
+                multi.parts().stream()
+                        .mapToLong(part -> PART_BYTES + expectedBytes(part, session))
+                        .sum();
+            case Request.Exists _,
+                    Request.CountDescendants _,
+                    Request.WhoAmI _,
+                    Request.AddWatch _,
+                    Request.CheckWatches _,
+                    Request.SetWatches _ -> 0;
+        };
         return (int) Math.min(EXPECTED_BYTES_MAX, bytes);
+    }
+
+    private static long sizeOf(@Nullable ZNode node, ToLongFunction<ZNode> size) {
+        return node == null ? 0 : size.applyAsLong(node);
     }
 
     private static long expectedBytesOfKeys(PersistentMap<String, ?> map) {
@@ -81,46 +86,51 @@ final class Reads {
     private Reply.Body read(Request.Read request, Connection connection, long session, Access access)
             throws RequestException {
         Tree tree = state.get().tree();
-        if (request instanceof Request.GetData get) {
-            ZNode node = readable(tree, get.path(), access);
-            watchIf(get.watch(), connection, get.path(), Watches.DATA);
-            return out -> node.writeStat(node.writeData(out));
-        } else if (request instanceof Request.Exists exists) {
-            return exists(tree, exists, connection, access);
-        } else if (request instanceof Request.GetChildren get) {
-            ZNode node = readable(tree, get.path(), access);
-            watchIf(get.watch(), connection, get.path(), Watches.CHILDREN);
-            return out -> writeChildren(get, node, out);
-        } else if (request instanceof Request.GetAcl get) {
-            ZNode node = tree.require(get.path());
-            access.require(AclEntry.READ | AclEntry.ADMIN, node.acl());
-            List<AclEntry> entries = access.caller().may(AclEntry.ADMIN, node.acl())
-                    ? node.acl().entries()
-                    : node.acl().masked();
-            return out -> {
-                AclEntry.writeList(entries, out);
-                node.writeStat(out);
-            };
-        } else if (request instanceof Request.CountDescendants count) {
-            ZNode node = readable(tree, count.path(), access);
-            return out -> out.writeInt(node.descendants());
-        } else if (request instanceof Request.GetEphemerals get) {
-            return ephemerals(tree, session, get.prefix());
-        } else if (request instanceof Request.MultiRead multi) {
-            return multiRead(multi, connection, session, access);
-        } else if (request instanceof Request.AddWatch add) {
-            watches.add(connection, add.path(), kindOfMode(add.mode()));
-            return out -> out.writeInt(0);
-        } else if (request instanceof Request.CheckWatches check) {
-            if (!watches.check(connection, check.path(), kindsOfType(check.type()), check.remove())) {
-                throw new RequestException(ErrorCode.NO_WATCHER);
+        return switch (request) {
+            case Request.GetData get -> {
+                ZNode node = readable(tree, get.path(), access);
+                watchIf(get.watch(), connection, get.path(), Watches.DATA);
+                yield out -> node.writeStat(node.writeData(out));
             }
-            return Reply.Body.NONE;
-        } else if (request instanceof Request.SetWatches set) {
-            setWatches(tree, set, connection, access.caller());
-            return Reply.Body.NONE;
-        }
-        return whoAmI(access.caller());
+            case Request.Exists exists -> exists(tree, exists, connection, access);
+            case Request.GetChildren get -> {
+                ZNode node = readable(tree, get.path(), access);
+                watchIf(get.watch(), connection, get.path(), Watches.CHILDREN);
+                yield out -> writeChildren(get, node, out);
+            }
+            case Request.GetAcl get -> {
+                ZNode node = tree.require(get.path());
+                access.require(AclEntry.READ | AclEntry.ADMIN, node.acl());
+                List<AclEntry> entries = access.caller().may(AclEntry.ADMIN, node.acl())
+                        ? node.acl().entries()
+                        : node.acl().masked();
+                yield out -> {
+                    AclEntry.writeList(entries, out);
+                    node.writeStat(out);
+                };
+            }
+            case Request.CountDescendants count -> {
+                ZNode node = readable(tree, count.path(), access);
+                yield out -> out.writeInt(node.descendants());
+            }
+            case Request.GetEphemerals get -> ephemerals(tree, session, get.prefix());
+            case Request.MultiRead multi -> multiRead(multi, connection, session, access);
+            case Request.AddWatch add -> {
+                watches.add(connection, add.path(), kindOfMode(add.mode()));
+                yield out -> out.writeInt(0);
+            }
+            case Request.CheckWatches check -> {
+                if (!watches.check(connection, check.path(), kindsOfType(check.type()), check.remove())) {
+                    throw new RequestException(ErrorCode.NO_WATCHER);
+                }
+                yield Reply.Body.NONE;
+            }
+            case Request.SetWatches set -> {
+                setWatches(tree, set, connection, access.caller());
+                yield Reply.Body.NONE;
+            }
+            case Request.WhoAmI _ -> whoAmI(access.caller());
+        };
     }
 
     private static ZNode readable(Tree tree, String path, Access access) throws RequestException {

@@ -60,13 +60,29 @@ final class AuditLog {
 
     /** A replayed record belongs to an earlier owner and epoch, so no line is repeated after a restart. */
     void onApplied(Sessions before, AppliedCommand applied) {
-        if (applied.command() instanceof Command.Write write && owns(before, write.session())) {
-            logWrite(write, applied);
-        } else if (applied.command() instanceof Command.Close close && owns(before, close.session())) {
-            logEnd(close.session(), applied);
-        } else if (applied.command() instanceof Command.Expire expire
-                && (expire.suspicion() == 0 ? owns(before, expire.session()) : expire.epoch() == ledEpoch)) {
-            logEnd(expire.session(), applied);
+        switch (applied.command()) {
+            case Command.Write write -> {
+                if (owns(before, write.session())) {
+                    logWrite(write, applied);
+                }
+            }
+            case Command.Close close -> {
+                if (owns(before, close.session())) {
+                    logEnd(close.session(), applied);
+                }
+            }
+            case Command.Expire expire -> {
+                if ((expire.suspicion() == 0 ? owns(before, expire.session()) : expire.epoch() == ledEpoch)) {
+                    logEnd(expire.session(), applied);
+                }
+            }
+            case Command.Claim _,
+                    Command.Suspect _,
+                    Command.Resume _,
+                    Command.Upgrade _,
+                    Command.Reap _,
+                    Command.Import _ -> {}
+            case null -> {}
         }
     }
 
@@ -97,16 +113,22 @@ final class AuditLog {
         }
         Iterator<String> created = paths(applied, Change.Type.CREATED).iterator();
         for (Request.Write part : parts) {
-            if (part instanceof Request.Create create) {
-                String type = create.hasValidFlags() ? field("znode_type", NODE_TYPES.get(create.flags())) : "";
-                log(caller, "create", field("znode", created.hasNext() ? created.next() : create.path()) + type, ok);
-            } else if (part instanceof Request.Delete delete) {
-                log(caller, "delete", field("znode", delete.path()), ok);
-            } else if (part instanceof Request.SetData set) {
-                log(caller, "setData", field("znode", set.path()), ok);
-            } else if (part instanceof Request.SetAcl set) {
-                String acl = set.acl().stream().map(AuditLog::describe).collect(Collectors.joining(","));
-                log(caller, "setAcl", field("znode", set.path()) + field("acl", acl), ok);
+            switch (part) {
+                case Request.Create create -> {
+                    String type = create.hasValidFlags() ? field("znode_type", NODE_TYPES.get(create.flags())) : "";
+                    log(
+                            caller,
+                            "create",
+                            field("znode", created.hasNext() ? created.next() : create.path()) + type,
+                            ok);
+                }
+                case Request.Delete delete -> log(caller, "delete", field("znode", delete.path()), ok);
+                case Request.SetData set -> log(caller, "setData", field("znode", set.path()), ok);
+                case Request.SetAcl set -> {
+                    String acl = set.acl().stream().map(AuditLog::describe).collect(Collectors.joining(","));
+                    log(caller, "setAcl", field("znode", set.path()) + field("acl", acl), ok);
+                }
+                case Request.Check _, Request.Multi _ -> {}
             }
         }
     }

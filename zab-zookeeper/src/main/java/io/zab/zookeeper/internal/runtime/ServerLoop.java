@@ -162,12 +162,10 @@ final class ServerLoop {
             long began = System.nanoTime();
             Inbox.Item item = batch.removeFirst();
             try {
-                if (item instanceof Inbox.Applied applied) {
-                    frontend.onApplied(applied.command());
-                } else if (item instanceof Inbox.StateReset reset) {
-                    frontend.onRestored(reset.state());
-                } else {
-                    ((Inbox.Task) item).action().run();
+                switch (item) {
+                    case Inbox.Applied applied -> frontend.onApplied(applied.command());
+                    case Inbox.StateReset reset -> frontend.onRestored(reset.state());
+                    case Inbox.Task task -> task.action().run();
                 }
             } catch (RuntimeException | Error e) {
                 recover(e, stateAfter(item));
@@ -177,10 +175,11 @@ final class ServerLoop {
     }
 
     private State stateAfter(Inbox.Item item) {
-        if (item instanceof Inbox.Applied applied) {
-            return applied.command().state();
-        }
-        return item instanceof Inbox.StateReset reset ? reset.state() : frontend.state();
+        return switch (item) {
+            case Inbox.Applied applied -> applied.command().state();
+            case Inbox.StateReset reset -> reset.state();
+            case Inbox.Task _ -> frontend.state();
+        };
     }
 
     void flush() {

@@ -172,18 +172,15 @@ public final class SessionOwner {
 
     public void afterApplied(AppliedCommand applied) {
         Command command = applied.command();
-        if (command instanceof Command.Open) {
-            reconcile(state.zxid());
-        } else if (command instanceof Command.Attach attach) {
-            reconcile(attach.session());
-        } else if (command instanceof Command.Close close) {
-            reconcile(close.session());
-        } else if (command instanceof Command.Expire expire) {
-            reconcile(expire.session());
-        } else if (command instanceof Command.Suspect) {
-            resumeIfSuspected();
-        } else if (command instanceof Command.Import) {
-            List.copyOf(owned.keySet()).forEach(this::reconcile);
+        switch (command) {
+            case Command.Open _ -> reconcile(state.zxid());
+            case Command.Attach attach -> reconcile(attach.session());
+            case Command.Close close -> reconcile(close.session());
+            case Command.Expire expire -> reconcile(expire.session());
+            case Command.Suspect _ -> resumeIfSuspected();
+            case Command.Import _ -> List.copyOf(owned.keySet()).forEach(this::reconcile);
+            case Command.Write _, Command.Resume _, Command.Upgrade _, Command.Reap _ -> {}
+            case null -> {}
         }
     }
 

@@ -50,39 +50,40 @@ public final class CommandFormat {
     /** Encodes any command but a {@link Command.Write}. */
     public static byte[] encode(Command command) {
         JuteWriter out = new JuteWriter();
-        if (command instanceof Command.Close close) {
-            out.writeByte(CLOSE)
-                    .writeLong(close.session())
-                    .writeLong(close.generation())
-                    .writeInt(close.sequence());
-        } else if (command instanceof Command.Open open) {
-            out.writeByte(OPEN)
-                    .writeLong(open.owner())
-                    .writeLong(open.handshake())
-                    .writeInt(open.timeoutMillis());
-            open.password().writeTo(out).writeInt(open.sessionsMax());
-        } else if (command instanceof Command.Attach attach) {
-            out.writeByte(ATTACH).writeLong(attach.owner()).writeLong(attach.handshake());
-            out.writeInt(attach.timeoutMillis()).writeLong(attach.session());
-        } else if (command instanceof Command.Expire expire) {
-            out.writeByte(EXPIRE).writeLong(expire.epoch()).writeLong(expire.session());
-            out.writeLong(expire.generation()).writeLong(expire.suspicion());
-        } else if (command instanceof Command.Suspect suspect) {
-            out.writeByte(SUSPECT).writeLong(suspect.owner());
-        } else if (command instanceof Command.Resume resume) {
-            out.writeByte(RESUME).writeLong(resume.owner());
-        } else if (command instanceof Command.Upgrade upgrade) {
-            out.writeByte(UPGRADE).writeInt(upgrade.version());
-        } else if (command instanceof Command.Reap reap) {
-            out.writeByte(REAP).writeString(reap.path());
-        } else if (command instanceof Command.Import block) {
-            out.writeByte(IMPORT)
-                    .writeLong(block.file())
-                    .writeInt(block.block())
-                    .writeLong(block.sourceZxid());
-            out.writeBuffer(block.nodes());
-        } else {
-            throw new IllegalArgumentException("A write needs the client's bytes. Use encodeWrite");
+        switch (command) {
+            case Command.Close close ->
+                out.writeByte(CLOSE)
+                        .writeLong(close.session())
+                        .writeLong(close.generation())
+                        .writeInt(close.sequence());
+            case Command.Open open -> {
+                out.writeByte(OPEN)
+                        .writeLong(open.owner())
+                        .writeLong(open.handshake())
+                        .writeInt(open.timeoutMillis());
+                open.password().writeTo(out).writeInt(open.sessionsMax());
+            }
+            case Command.Attach attach -> {
+                out.writeByte(ATTACH).writeLong(attach.owner()).writeLong(attach.handshake());
+                out.writeInt(attach.timeoutMillis()).writeLong(attach.session());
+            }
+            case Command.Expire expire -> {
+                out.writeByte(EXPIRE).writeLong(expire.epoch()).writeLong(expire.session());
+                out.writeLong(expire.generation()).writeLong(expire.suspicion());
+            }
+            case Command.Suspect suspect -> out.writeByte(SUSPECT).writeLong(suspect.owner());
+            case Command.Resume resume -> out.writeByte(RESUME).writeLong(resume.owner());
+            case Command.Upgrade upgrade -> out.writeByte(UPGRADE).writeInt(upgrade.version());
+            case Command.Reap reap -> out.writeByte(REAP).writeString(reap.path());
+            case Command.Import block -> {
+                out.writeByte(IMPORT)
+                        .writeLong(block.file())
+                        .writeInt(block.block())
+                        .writeLong(block.sourceZxid());
+                out.writeBuffer(block.nodes());
+            }
+            case Command.Write _ ->
+                throw new IllegalArgumentException("A write needs the client's bytes. Use encodeWrite");
         }
         return out.finish();
     }

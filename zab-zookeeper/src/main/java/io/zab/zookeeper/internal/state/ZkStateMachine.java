@@ -57,35 +57,41 @@ public final class ZkStateMachine {
         if (command instanceof Command.FromClient request
                 && sessions.current(request.session(), request.generation()) == null) {
             return AppliedCommand.of(before, command, Reply.failed(ErrorCode.SESSION_MOVED));
-        } else if (command instanceof Command.Claim claim) {
-            return claim(claim, before, transaction.proposer().value());
-        } else if (command instanceof Command.Upgrade upgrade
-                && upgrade.version() > before.version()
-                && upgrade.version() <= State.VERSION) {
-            Tree tree = before.tree().withVersion(upgrade.version());
-            return AppliedCommand.of(new State(before.zxid(), tree, sessions, before.imports()), command, Reply.OK);
-        } else if (command instanceof Command.Import block) {
-            return AppliedCommand.of(Imports.apply(before, block), command, Reply.OK);
         }
         TreeEditor editor = new TreeEditor(
                 before.tree(), before.zxid(), transaction.leaderTime().toEpochMilli());
         Reply reply = Reply.OK;
-        if (command instanceof Command.Write write) {
-            reply = editor.write(
-                    write.request(),
-                    new TreeEditor.Caller(write.session(), new Access(write.identities()), write.treeBytesMax()));
-        } else if (command instanceof Command.Close close) {
-            editor.deleteEphemerals(close.session());
-            sessions = sessions.remove(close.session());
-        } else if (command instanceof Command.Expire expire && counts(expire, sessions, transaction)) {
-            editor.deleteEphemerals(expire.session());
-            sessions = sessions.remove(expire.session());
-        } else if (command instanceof Command.Suspect suspect && sessions.suspicionOf(suspect.owner()) == 0) {
-            sessions = sessions.withSuspicion(suspect.owner(), before.zxid());
-        } else if (command instanceof Command.Resume resume) {
-            sessions = sessions.withSuspicion(resume.owner(), 0);
-        } else if (command instanceof Command.Reap reap) {
-            editor.reap(reap.path());
+        switch (command) {
+            case Command.Write write ->
+                reply = editor.write(
+                        write.request(),
+                        new TreeEditor.Caller(write.session(), new Access(write.identities()), write.treeBytesMax()));
+            case Command.Close close -> {
+                editor.deleteEphemerals(close.session());
+                sessions = sessions.remove(close.session());
+            }
+            case Command.Expire expire -> {
+                if (counts(expire, sessions, transaction)) {
+                    editor.deleteEphemerals(expire.session());
+                    sessions = sessions.remove(expire.session());
+                }
+            }
+            case Command.Suspect suspect -> {
+                if (sessions.suspicionOf(suspect.owner()) == 0) {
+                    sessions = sessions.withSuspicion(suspect.owner(), before.zxid());
+                }
+            }
+            case Command.Resume resume -> sessions = sessions.withSuspicion(resume.owner(), 0);
+            case Command.Reap reap -> editor.reap(reap.path());
+            case Command.Claim claim -> {
+                return claim(claim, before, transaction.proposer().value());
+            }
+            case Command.Upgrade upgrade -> {
+                return AppliedCommand.of(upgraded(before, upgrade), command, Reply.OK);
+            }
+            case Command.Import block -> {
+                return AppliedCommand.of(Imports.apply(before, block), command, Reply.OK);
+            }
         }
         return new AppliedCommand(
                 new State(before.zxid(), editor.tree(), sessions, before.imports()),
@@ -93,6 +99,16 @@ public final class ZkStateMachine {
                 reply,
                 editor.changes(),
                 editor.wasFull());
+    }
+
+    private static State upgraded(State before, Command.Upgrade upgrade) {
+        return upgrade.version() > before.version() && upgrade.version() <= State.VERSION
+                ? new State(
+                        before.zxid(),
+                        before.tree().withVersion(upgrade.version()),
+                        before.sessions(),
+                        before.imports())
+                : before;
     }
 
     /** The node resends a proposal to later leaders, but an election restarts every timer. */
@@ -106,21 +122,24 @@ public final class ZkStateMachine {
     private static AppliedCommand claim(Command.Claim claim, State before, int peer) {
         Sessions sessions = before.sessions();
         long zxid = before.zxid();
-        if (claim instanceof Command.Open open) {
-            if (before.imports().running() != null || sessions.byId().size() >= open.sessionsMax()) {
-                return AppliedCommand.of(before, claim, Reply.failed(ErrorCode.SYSTEM_ERROR));
+        switch (claim) {
+            case Command.Open open -> {
+                if (before.imports().running() != null || sessions.byId().size() >= open.sessionsMax()) {
+                    return AppliedCommand.of(before, claim, Reply.failed(ErrorCode.SYSTEM_ERROR));
+                }
+                sessions = sessions.put(
+                        zxid, new Sessions.Session(open.owner(), zxid, open.timeoutMillis(), open.password()), peer);
             }
-            sessions = sessions.put(
-                    zxid, new Sessions.Session(open.owner(), zxid, open.timeoutMillis(), open.password()), peer);
-        } else if (claim instanceof Command.Attach attach) {
-            Sessions.Session old = sessions.byId().get(attach.session());
-            if (old == null) {
-                return AppliedCommand.of(before, claim, Reply.failed(ErrorCode.SESSION_EXPIRED));
+            case Command.Attach attach -> {
+                Sessions.Session old = sessions.byId().get(attach.session());
+                if (old == null) {
+                    return AppliedCommand.of(before, claim, Reply.failed(ErrorCode.SESSION_EXPIRED));
+                }
+                sessions = sessions.put(
+                        attach.session(),
+                        new Sessions.Session(attach.owner(), zxid, attach.timeoutMillis(), old.password()),
+                        peer);
             }
-            sessions = sessions.put(
-                    attach.session(),
-                    new Sessions.Session(attach.owner(), zxid, attach.timeoutMillis(), old.password()),
-                    peer);
         }
         return AppliedCommand.of(new State(zxid, before.tree(), sessions, before.imports()), claim, Reply.OK);
     }

@@ -122,25 +122,30 @@ public final class TreeEditor {
     }
 
     private Part single(Request.Write request, Caller caller) throws RequestException {
-        if (request instanceof Request.Create create) {
-            return create(create, caller);
+        if (!(request instanceof Request.Create)) {
+            closeParent();
         }
-        closeParent();
-        if (request instanceof Request.SetData set) {
-            ZNode old = checked(set.path(), AclEntry.WRITE, caller);
-            requireVersion(old.version(), set.version());
-            ZNode node = old.withData(set.data(), zxid, time);
-            change(tree.update(set.path(), old, node), caller);
-            changes.add(new Change(Change.Type.DATA_CHANGED, set.path(), node.acl()));
-            return new Part(OpCode.SET_DATA, node::writeStat);
-        } else if (request instanceof Request.Delete delete) {
-            delete(delete, caller);
-            return new Part(OpCode.DELETE, Reply.Body.NONE);
-        } else if (request instanceof Request.Check check) {
-            requireVersion(checked(check.path(), AclEntry.READ, caller).version(), check.version());
-            return new Part(OpCode.CHECK, Reply.Body.NONE);
-        }
-        return setAcl((Request.SetAcl) request, caller);
+        return switch (request) {
+            case Request.Create create -> create(create, caller);
+            case Request.SetData set -> {
+                ZNode old = checked(set.path(), AclEntry.WRITE, caller);
+                requireVersion(old.version(), set.version());
+                ZNode node = old.withData(set.data(), zxid, time);
+                change(tree.update(set.path(), old, node), caller);
+                changes.add(new Change(Change.Type.DATA_CHANGED, set.path(), node.acl()));
+                yield new Part(OpCode.SET_DATA, node::writeStat);
+            }
+            case Request.Delete delete -> {
+                delete(delete, caller);
+                yield new Part(OpCode.DELETE, Reply.Body.NONE);
+            }
+            case Request.Check check -> {
+                requireVersion(checked(check.path(), AclEntry.READ, caller).version(), check.version());
+                yield new Part(OpCode.CHECK, Reply.Body.NONE);
+            }
+            case Request.SetAcl set -> setAcl(set, caller);
+            case Request.Multi _ -> throw new IllegalArgumentException("A multi cannot contain another multi");
+        };
     }
 
     private Part create(Request.Create request, Caller caller) throws RequestException {

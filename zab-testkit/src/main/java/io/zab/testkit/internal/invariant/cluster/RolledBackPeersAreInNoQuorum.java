@@ -126,10 +126,10 @@ final class RolledBackPeersAreInNoQuorum extends Predicate {
         boolean current = message instanceof Message.InSession in
                 && leadership.sessions.getOrDefault(sender, -1L) == in.session()
                 && to.promised().equals(new Promise(in.epoch(), PeerId.of(to.id())));
-        if (current && message instanceof Message.AckEpoch) {
+        if (current && message instanceof Message.AckEpoch accepted) {
             leadership.acceptors.put(sender, from);
             leadership.replaced.remove(sender);
-            ((Message.AckEpoch) message).commits().forEach(commit -> observeCommit(to, commit.zxid()));
+            accepted.commits().forEach(commit -> observeCommit(to, commit.zxid()));
             leadership.reports.put(sender, reports.getOrDefault(new Direction(sender, to.id()), new TreeMap<>()));
         } else if (current
                 && message instanceof Message.Ack ack

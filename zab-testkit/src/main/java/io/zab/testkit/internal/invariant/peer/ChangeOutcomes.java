@@ -12,12 +12,11 @@ public final class ChangeOutcomes {
     private ChangeOutcomes() {}
 
     public static ModelChange.Result resultOf(ChangeOutcome outcome) {
-        if (outcome instanceof ChangeOutcome.Applied) {
-            return ModelChange.Result.APPLIED;
-        }
-        return outcome instanceof ChangeOutcome.NotApplied
-                ? ModelChange.Result.NOT_APPLIED
-                : ModelChange.Result.UNKNOWN;
+        return switch (outcome) {
+            case ChangeOutcome.Applied _ -> ModelChange.Result.APPLIED;
+            case ChangeOutcome.NotApplied _ -> ModelChange.Result.NOT_APPLIED;
+            case ChangeOutcome.Unknown _ -> ModelChange.Result.UNKNOWN;
+        };
     }
 
     public static void report(Model model, ModelChange change, ChangeOutcome outcome) {

@@ -31,7 +31,8 @@ final class ExtendsTimeouts extends PeerInvariant {
         if (acknowledges
                 && state.voters().contains(from.peer)
                 && from.session != null
-                && ((Message.InSession) message).session() == from.session.info.session()) {
+                && message instanceof Message.InSession in
+                && in.session() == from.session.info.session()) {
             acknowledgedAt = state.now;
         }
         if (state.period.promises.size() > promises) {

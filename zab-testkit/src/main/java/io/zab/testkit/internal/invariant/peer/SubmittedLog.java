@@ -42,22 +42,26 @@ final class SubmittedLog {
     }
 
     void perform(StoreOp op) {
-        if (op instanceof StoreOp.Append append) {
-            append(append.batch());
-        } else if (op instanceof StoreOp.SavePromise save) {
-            promise = save.promise();
-        } else if (op instanceof StoreOp.Truncate cut) {
-            endAt(range().ends(), cut.to());
-            configurations.tailMap(cut.to(), false).clear();
-            seals.tailMap(cut.to(), false).clear();
-        } else if (op instanceof StoreOp.InstallSnapshot install) {
-            base = install.header().zxid();
-            endAt(install.header().ends(), base);
-            begin(install.header().configurations());
-        } else if (op instanceof StoreOp.PublishSnapshot publish
-                && publish.keepFrom().isAfter(base)) {
-            base = publish.keepFrom();
-            ends = ends.from(base);
+        switch (op) {
+            case StoreOp.Append append -> append(append.batch());
+            case StoreOp.SavePromise save -> promise = save.promise();
+            case StoreOp.Truncate cut -> {
+                endAt(range().ends(), cut.to());
+                configurations.tailMap(cut.to(), false).clear();
+                seals.tailMap(cut.to(), false).clear();
+            }
+            case StoreOp.InstallSnapshot install -> {
+                base = install.header().zxid();
+                endAt(install.header().ends(), base);
+                begin(install.header().configurations());
+            }
+            case StoreOp.PublishSnapshot publish -> {
+                if (publish.keepFrom().isAfter(base)) {
+                    base = publish.keepFrom();
+                    ends = ends.from(base);
+                }
+            }
+            case StoreOp.ReceiveChunk _, StoreOp.Condemn _ -> {}
         }
     }
 
