@@ -38,13 +38,17 @@ final class Catalog implements TypedStateMachine<Catalog.Command, Catalog.State>
     public State apply(Command command, Transaction transaction) {
         Map<String, Integer> numbers = new TreeMap<>(state.numbers());
         int last = state.lastNumber();
-        if (command instanceof Remove remove) {
-            numbers.values().remove(remove.number());
-        } else if (command instanceof Add add && !numbers.containsKey(add.prefix())) {
-            if (numbers.size() >= add.shardsMax()) {
-                throw new CommandRejectedException("The heap holds only " + add.shardsMax() + " shards. Raise -Xmx");
+        switch (command) {
+            case Remove remove -> numbers.values().remove(remove.number());
+            case Add add -> {
+                if (!numbers.containsKey(add.prefix())) {
+                    if (numbers.size() >= add.shardsMax()) {
+                        throw new CommandRejectedException(
+                                "The heap holds only " + add.shardsMax() + " shards. Raise -Xmx");
+                    }
+                    numbers.put(add.prefix(), ++last);
+                }
             }
-            numbers.put(add.prefix(), ++last);
         }
         state = new State(numbers, last);
         return state;

@@ -37,11 +37,13 @@ final class Table implements TypedStateMachine<Table.Command, Boolean> {
 
     @Override
     public Boolean apply(Command command, Transaction transaction) {
-        if (command instanceof Put put) {
-            return rows().put(put.key(), put.value()) == null;
-        }
-        sealed = true;
-        return false;
+        return switch (command) {
+            case Put(String key, String value) -> rows().put(key, value) == null;
+            case Seal() -> {
+                sealed = true;
+                yield false;
+            }
+        };
     }
 
     Map<String, String> rows() {

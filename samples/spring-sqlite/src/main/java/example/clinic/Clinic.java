@@ -21,7 +21,12 @@ final class Clinic extends SqliteStateMachine<Clinic.Command, Long> {
 
     @Override
     protected Long apply(Command command, Connection db, Transaction transaction) {
-        AddPet pet = (AddPet) command;
+        return switch (command) {
+            case AddPet pet -> add(pet, db);
+        };
+    }
+
+    private long add(AddPet pet, Connection db) {
         return JdbcClient.create(new SingleConnectionDataSource(db, true))
                 .sql("INSERT INTO pet (name, born) VALUES (?, ?) RETURNING id")
                 .params(pet.name(), pet.born())

@@ -35,12 +35,19 @@ final class Bank extends SqliteStateMachine<Command, Long> {
     @Override
     protected Long apply(Command command, Connection db, Transaction transaction) {
         Handle sql = Jdbi.open(db); // zab closes the statements when a command or query ends
-        if (command instanceof Command.Open open) {
-            require(open.balance() >= 0, "the balance is negative");
-            sql.execute("INSERT INTO accounts (name, balance) VALUES (?, ?)", open.account(), open.balance());
-            return 0L;
-        }
-        Command.Pay pay = (Command.Pay) command;
+        return switch (command) {
+            case Command.Open open -> open(sql, open);
+            case Command.Pay pay -> pay(sql, pay);
+        };
+    }
+
+    private long open(Handle sql, Command.Open open) {
+        require(open.balance() >= 0, "the balance is negative");
+        sql.execute("INSERT INTO accounts (name, balance) VALUES (?, ?)", open.account(), open.balance());
+        return 0;
+    }
+
+    private long pay(Handle sql, Command.Pay pay) {
         require(pay.amount() > 0 && !pay.payer().equals(pay.payee()), "a transfer needs an amount and two accounts");
         add(sql, pay.payer(), -pay.amount());
         add(sql, pay.payee(), pay.amount());

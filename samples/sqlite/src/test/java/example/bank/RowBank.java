@@ -59,14 +59,21 @@ final class RowBank implements TypedOnDiskStateMachine<Command, Long> {
 
     @Override
     public Long apply(Command command, Transaction transaction) {
-        if (command instanceof Command.Open open) {
-            if (open.balance() < 0 || account(open.account()).isPresent()) {
-                return -1L;
-            }
-            insert(new Account(open.account(), open.balance()));
-            return 0L;
+        return switch (command) {
+            case Command.Open open -> open(open);
+            case Command.Pay pay -> pay(pay);
+        };
+    }
+
+    private long open(Command.Open open) {
+        if (open.balance() < 0 || account(open.account()).isPresent()) {
+            return -1L;
         }
-        Command.Pay pay = (Command.Pay) command;
+        insert(new Account(open.account(), open.balance()));
+        return 0L;
+    }
+
+    private long pay(Command.Pay pay) {
         Account payer = account(pay.payer()).orElse(null);
         Account payee = account(pay.payee()).orElse(null);
         if (payer == null || payee == null || payer.equals(payee)) {
@@ -88,11 +95,12 @@ final class RowBank implements TypedOnDiskStateMachine<Command, Long> {
     }
 
     private void insert(Row row) {
-        if (row instanceof Account a) {
-            db.update("INSERT INTO accounts VALUES (?, ?)", a.name(), a.balance());
-        } else if (row instanceof Transfer t) {
-            String sql = "INSERT INTO transfers VALUES (?, ?, ?, ?, ?)";
-            db.update(sql, t.number(), t.payer(), t.payee(), t.amount(), t.memo());
+        switch (row) {
+            case Account a -> db.update("INSERT INTO accounts VALUES (?, ?)", a.name(), a.balance());
+            case Transfer t -> {
+                String sql = "INSERT INTO transfers VALUES (?, ?, ?, ?, ?)";
+                db.update(sql, t.number(), t.payer(), t.payee(), t.amount(), t.memo());
+            }
         }
         checksum += Row.hash(row);
     }

@@ -46,21 +46,28 @@ final class SignedNotes extends SqliteStateMachine<SignedNotes.Command, Long> {
     @Override
     protected Long apply(Command command, Connection db, Transaction transaction) {
         try (Handle sql = Jdbi.open(db)) {
-            if (command instanceof Add add && add.author().isPresent()) {
-                String insert = "INSERT INTO notes (text, author) VALUES (?, ?) RETURNING id";
-                return sql.select(insert, add.text(), add.author())
-                        .mapTo(long.class)
-                        .one();
-            }
-            if (command instanceof Add add) {
-                String insert = "INSERT INTO notes (text) VALUES (?) RETURNING id";
-                return sql.select(insert, add.text()).mapTo(long.class).one();
-            }
-            long id = ((Delete) command).id();
-            if (sql.execute("DELETE FROM notes WHERE id = ?", id) == 0) {
-                throw new CommandRejectedException("There is no note " + id);
-            }
-            return id;
+            return switch (command) {
+                case Add add -> add(sql, add);
+                case Delete(long id) -> delete(sql, id);
+            };
         }
+    }
+
+    private static long add(Handle sql, Add add) {
+        if (add.author().isPresent()) {
+            String insert = "INSERT INTO notes (text, author) VALUES (?, ?) RETURNING id";
+            return sql.select(insert, add.text(), add.author())
+                    .mapTo(long.class)
+                    .one();
+        }
+        String insert = "INSERT INTO notes (text) VALUES (?) RETURNING id";
+        return sql.select(insert, add.text()).mapTo(long.class).one();
+    }
+
+    private static long delete(Handle sql, long id) {
+        if (sql.execute("DELETE FROM notes WHERE id = ?", id) == 0) {
+            throw new CommandRejectedException("There is no note " + id);
+        }
+        return id;
     }
 }

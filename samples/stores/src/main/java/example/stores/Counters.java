@@ -93,7 +93,12 @@ final class Counters implements TypedOnDiskStateMachine<Counters.Command, Long> 
 
     @Override
     public Long apply(Command command, Transaction transaction) {
-        Add add = (Add) command;
+        return switch (command) {
+            case Add add -> add(add);
+        };
+    }
+
+    private long add(Add add) {
         try {
             byte[] key = add.name().getBytes(UTF_8);
             long value = toLong(batch.getFromBatchAndDB(db, READ, key)) + add.amount();

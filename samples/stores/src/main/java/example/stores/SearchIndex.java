@@ -108,7 +108,12 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Command, 
 
     @Override
     public Boolean apply(Command command, Transaction transaction) {
-        Put put = (Put) command;
+        return switch (command) {
+            case Put put -> put(put);
+        };
+    }
+
+    private boolean put(Put put) {
         if (new BytesRef(put.id()).length > IndexWriter.MAX_TERM_LENGTH) {
             return false; // Lucene would throw in commit, which would stop every node
         }

@@ -18,7 +18,12 @@ final class Total implements TypedStateMachine<Total.Command, Long> {
 
     @Override
     public Long apply(Command command, Transaction transaction) {
-        Add add = (Add) command;
+        return switch (command) {
+            case Add add -> add(add);
+        };
+    }
+
+    private long add(Add add) {
         if (add.amount() < 0) {
             throw new IllegalStateException("negative amount");
         }

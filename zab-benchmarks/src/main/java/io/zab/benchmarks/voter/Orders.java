@@ -63,9 +63,11 @@ public final class Orders implements TypedStateMachine<Orders.Command, Long> {
     }
 
     long add(Command command) {
-        if (command instanceof Order order) {
-            for (Item item : order.items()) {
-                cents += item.quantity() * item.cents();
+        switch (command) {
+            case Order order -> {
+                for (Item item : order.items()) {
+                    cents += item.quantity() * item.cents();
+                }
             }
         }
         return cents;

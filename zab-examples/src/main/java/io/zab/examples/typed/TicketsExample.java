@@ -60,12 +60,12 @@ public final class TicketsExample {
 
         @Override
         public Boolean apply(Order order, Transaction transaction) {
-            if (order instanceof Order.Issue issue && issue.count() > 0) {
-                left += issue.count();
-            } else if (order instanceof Order.Buy buy && buy.count() > 0 && buy.count() <= left) {
-                left -= buy.count();
-            } else {
-                return false; // an exception would stop the node
+            switch (order) {
+                case Order.Issue(int count) when count > 0 -> left += count;
+                case Order.Buy(int count) when count > 0 && count <= left -> left -= count;
+                case Order.Issue _, Order.Buy _ -> {
+                    return false; // an exception would stop the node
+                }
             }
             return true;
         }

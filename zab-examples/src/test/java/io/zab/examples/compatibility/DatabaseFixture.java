@@ -158,7 +158,10 @@ final class DatabaseFixture implements TypedOnDiskStateMachine<DatabaseFixture.C
 
     @Override
     public Long apply(Command command, Transaction transaction) {
-        long amount = ((Add) command).amount();
+        long amount = switch (command) {
+            case Add add -> add.amount();
+            case Shapes _ -> throw new IllegalArgumentException("Shapes is never proposed");
+        };
         applied.add(amount);
         sum += amount;
         return sum;

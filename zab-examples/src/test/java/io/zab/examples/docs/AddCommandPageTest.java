@@ -32,11 +32,16 @@ class AddCommandPageTest {
 
         @Override
         public Integer apply(Command command, Transaction transaction) {
-            if (command instanceof Cancel cancel) {
-                guests.remove(cancel.seat());
-                return guests.size();
-            }
-            Book book = (Book) command;
+            return switch (command) {
+                case Book book -> book(book);
+                case Cancel(String seat) -> {
+                    guests.remove(seat);
+                    yield guests.size();
+                }
+            };
+        }
+
+        private int book(Book book) {
             String holder = guests.get(book.seat());
             if (holder != null && !holder.equals(book.guest())) {
                 throw new CommandRejectedException(book.seat() + " belongs to " + holder);

@@ -52,7 +52,12 @@ class ChangedStateMachinePageTest {
 
         @Override
         public Integer apply(Command command, Transaction transaction) {
-            Book book = (Book) command;
+            return switch (command) {
+                case Book book -> book(book);
+            };
+        }
+
+        private int book(Book book) {
             guests.put(seatOf(book), book.guest());
             if (!book.meal().isEmpty()) {
                 meals.put(book.seat(), book.meal());

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 public class FirstService {
-    public static void main(String[] args) throws Exception {
+    void main(String[] args) throws Exception {
         try (Zab zab = Zab.standalone(Path.of("zab-data"))) {
             // One holder at a time. Pass the fencing token to the resource that you protect.
             try (Hold hold = zab.lock("billing").acquireBlocking()) {
-                System.out.println("billing with token " + hold.token());
+                IO.println("billing with token " + hold.token());
             }
 
             // A message is acknowledged when the handler returns, and retried if it throws.
             WorkQueue<String> mails = zab.queue("mails", Codec.strings());
-            mails.consume(4, mail -> System.out.println("sending " + mail.value()));
+            mails.consume(4, mail -> IO.println("sending " + mail.value()));
 
             // Each occurrence starts once in the cluster.
             zab.job("report", Schedule.every(Duration.ofSeconds(1)))

@@ -22,7 +22,12 @@ class ManySeats implements TypedStateMachine<ManySeats.Command, Integer> {
 
     @Override
     public Integer apply(Command command, Transaction transaction) {
-        Book book = (Book) command;
+        return switch (command) {
+            case Book book -> book(book);
+        };
+    }
+
+    private int book(Book book) {
         Seat taken = seats.get(book.seat());
         if (taken != null && !taken.guest().equals(book.guest())) {
             throw new CommandRejectedException(book.seat() + " belongs to " + taken.guest());

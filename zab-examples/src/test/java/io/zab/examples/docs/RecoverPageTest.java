@@ -47,7 +47,7 @@ class RecoverPageTest {
 
     private static long restore(Path file, Path dataDir) {
         Zxid zxid = Backups.verify(file);
-        System.out.println(Backups.describeLoss(zxid)); // Let the operator confirm this.
+        IO.println(Backups.describeLoss(zxid)); // Let the operator confirm this.
         long epoch = Backups.restore(file, dataDir, "orders-2", 1, zxid, 0);
         return epoch;
     }

@@ -8,13 +8,13 @@ import java.util.Scanner;
 import java.util.concurrent.*;
 
 class SeatsNode {
-    public static void main(String[] args) throws Exception {
+    void main(String[] args) throws Exception {
         var builder = ZabNode.builder().id(Integer.parseInt(args[0])).peers(args[1]);
         var seats = Seats.addTo(builder.dataDir(Path.of("data", args[0])));
         try (var transport = NettyTransport.plaintext();
                 var node = builder.transport(transport).start()) {
             node.awaitReady(Duration.ofMinutes(10));
-            System.out.println("Type book SEAT GUEST, list, local or role");
+            IO.println("Type book SEAT GUEST, list, local or role");
             for (var in = new Scanner(System.in, "UTF-8"); in.hasNext(); ) {
                 try {
                     Object answer = switch (in.next()) {
@@ -25,9 +25,9 @@ class SeatsNode {
                         case "role" -> node.status().role();
                         default -> "unknown command";
                     };
-                    System.out.println("> " + answer);
+                    IO.println("> " + answer);
                 } catch (ExecutionException e) {
-                    System.out.println("> " + e.getCause());
+                    IO.println("> " + e.getCause());
                 }
             }
         }

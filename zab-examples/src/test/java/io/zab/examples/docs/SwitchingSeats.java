@@ -24,10 +24,9 @@ class SwitchingSeats implements TypedStateMachine<SwitchingSeats.Command, Intege
 
     @Override
     public Integer apply(Command command, Transaction transaction) {
-        if (command instanceof Seat seat) {
-            seats = seats.plus(seat.name(), seat);
-        } else {
-            switched = true;
+        switch (command) {
+            case Seat seat -> seats = seats.plus(seat.name(), seat);
+            case SwitchLayout _ -> switched = true;
         }
         return seats.size();
     }

@@ -32,8 +32,9 @@ class UntaggedCancelSeats implements TypedStateMachine<UntaggedCancelSeats.Book,
     @Override
     public Integer apply(Book book, Transaction transaction) {
         if (book.other().isPresent()) {
-            Cancel cancel = (Cancel) book.other().get();
-            guests.remove(cancel.seat());
+            switch (book.other().get()) {
+                case Cancel(String seat) -> guests.remove(seat);
+            }
             return guests.size();
         }
         String holder = guests.get(book.seat());

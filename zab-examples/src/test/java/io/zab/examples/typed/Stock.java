@@ -27,14 +27,13 @@ final class Stock implements TypedStateMachine<Command, Boolean> {
 
     @Override
     public Boolean apply(Command command, Transaction transaction) {
-        if (command instanceof Command.Add add && add.count() > 0) {
-            counts.put(add.item(), count(add.item()) + add.count());
-        } else if (command instanceof Command.Take take && take.count() > 0 && take.count() <= count(take.item())) {
-            counts.put(take.item(), count(take.item()) - take.count());
-        } else if (command instanceof Command.Discard discard) {
-            counts.remove(discard.item());
-        } else {
-            return false; // reject a command in the result; an exception would stop the node
+        switch (command) {
+            case Command.Add(String item, int n) when n > 0 -> counts.put(item, count(item) + n);
+            case Command.Take(String item, int n) when n > 0 && n <= count(item) -> counts.put(item, count(item) - n);
+            case Command.Discard(String item) -> counts.remove(item);
+            case Command.Add _, Command.Take _ -> {
+                return false; // reject a command in the result; an exception would stop the node
+            }
         }
         return true;
     }

@@ -12,7 +12,7 @@ public record Seats(Map<String, String> guests) {
         }
     }
 
-    public static void main(String[] args) throws Exception {
+    static void main(String[] args) throws Exception {
         var seats = Replicated.of(1, "seats", Seats.class); // id, name
         try (var _ = Zab.standalone(Path.of("seats-data"), node -> node.mount(seats.mount()))) {
             seats.execute(all -> all.book(args[0], args[1])).get();

@@ -5,7 +5,7 @@ import java.util.*;
 import java.util.concurrent.ExecutionException;
 
 class SeatsNode {
-    public static void main(String[] args) throws Exception {
+    void main(String[] args) throws Exception {
         var settings = new Properties();
         settings.put("zab.id", args[0]);
         settings.put("zab.peers", args[1]);

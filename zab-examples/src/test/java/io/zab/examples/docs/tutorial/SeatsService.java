@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.*;
 
 class SeatsService {
-    public static void main(String[] args) throws Exception {
+    void main(String[] args) throws Exception {
         var http = HttpServer.create(new InetSocketAddress(args[0], Integer.parseInt(args[1])), 0);
         var seats = Seats.replicated();
         var fatal = new CompletableFuture<Throwable>();
