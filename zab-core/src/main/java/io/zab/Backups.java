@@ -219,7 +219,7 @@ public final class Backups {
      */
     public static Zxid load(Path source, Mount<?, ?, ?> mount) {
         Objects.requireNonNull(source, "source");
-        MountSpec spec = specsOf(List.of(mount)).get(0);
+        MountSpec spec = specsOf(List.of(mount)).getFirst();
         return MountLoader.load(source, spec, mount::markSalvaged);
     }
 

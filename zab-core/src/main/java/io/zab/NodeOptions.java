@@ -331,7 +331,7 @@ final class NodeOptions {
         if (syncTimeout.isNegative() || syncTimeout.compareTo(Duration.ofHours(1)) > 0) {
             problems.add("syncTimeout(" + syncTimeout + ") must be between zero and one hour");
         }
-        if (proposeTimeout.isNegative() || proposeTimeout.isZero()) {
+        if (!proposeTimeout.isPositive()) {
             problems.add("proposeTimeout(" + proposeTimeout + ") must be positive");
         }
         check(problems, "payloadBytesMax", payloadBytesMax, 1, PAYLOAD_BYTES_LIMIT);
@@ -363,7 +363,7 @@ final class NodeOptions {
                 + " of cluster \"" + cluster + "\": ";
         return new StartException(
                 problems.size() == 1
-                        ? prefix + problems.get(0)
+                        ? prefix + problems.getFirst()
                         : prefix + problems.size() + " errors\n- " + String.join("\n- ", problems));
     }
 }

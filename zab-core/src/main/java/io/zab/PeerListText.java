@@ -37,8 +37,8 @@ final class PeerListText {
         }
         list = SPACES_AFTER_ID.matcher(list).replaceAll("$1");
         List<String> entries = new ArrayList<>(List.of(SEPARATOR.split(list, -1)));
-        if (entries.get(entries.size() - 1).isEmpty()) {
-            entries.remove(entries.size() - 1);
+        if (entries.getLast().isEmpty()) {
+            entries.removeLast();
         }
         return entries;
     }

@@ -72,7 +72,7 @@ public final class Report {
         if (samples.isEmpty()) {
             return "- | - | -";
         }
-        if (Double.isNaN(samples.get(0).p50Nanos())) {
+        if (Double.isNaN(samples.getFirst().p50Nanos())) {
             return Figures.spread(samples, Sample::rate) + " | - | -";
         }
         String p50 = number(median(samples, Sample::p50Nanos) / 1e6);

@@ -160,7 +160,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
         int size = components.size();
         return switch (size) {
             case 0 -> MethodHandles.empty(WRITER);
-            case 1 -> ACCEPT.bindTo(components.get(0)).asType(WRITER);
+            case 1 -> ACCEPT.bindTo(components.getFirst()).asType(WRITER);
             default ->
                 MethodHandles.foldArguments(
                         writerOf(components.subList(size / 2, size)), writerOf(components.subList(0, size / 2)));

@@ -24,7 +24,7 @@ final class LayoutReader {
 
     /** Returns the label of the record that the reader of a sealed interface has returned. */
     static String tagOf(Object variant) {
-        return (String) ((List<?>) variant).get(0);
+        return (String) ((List<?>) variant).getFirst();
     }
 
     @SuppressWarnings("unchecked")

@@ -40,12 +40,12 @@ public record EpochEnds(List<Place> ends) {
 
     /** Returns the last zxid of the history. */
     public Zxid last() {
-        return ends.get(ends.size() - 1).zxid();
+        return ends.getLast().zxid();
     }
 
     /** Returns the leadership id of the last epoch, or 0 if it is unknown. */
     public int leadership() {
-        return ends.get(ends.size() - 1).leadership();
+        return ends.getLast().leadership();
     }
 
     /** Returns the end of the newest epoch before {@code epoch}, or {@link Zxid#NONE} if there is none. */
@@ -63,7 +63,7 @@ public record EpochEnds(List<Place> ends) {
     public EpochEnds extendedTo(Zxid last, int leadership) {
         List<Place> longer = new ArrayList<>(ends);
         if (last.epoch() == last().epoch()) {
-            longer.remove(longer.size() - 1);
+            longer.removeLast();
         }
         longer.add(new Place(last, leadership));
         return new EpochEnds(longer);

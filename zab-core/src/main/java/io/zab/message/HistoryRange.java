@@ -14,7 +14,7 @@ public record HistoryRange(Zxid base, EpochEnds ends) {
      * to be contained.
      */
     public boolean lacks(Place committed) {
-        Zxid known = Zxid.min(base, ends.ends().get(0).zxid());
+        Zxid known = Zxid.min(base, ends.ends().getFirst().zxid());
         return ends.contradict(committed) || committed.zxid().isAfter(known) && !ends.cover(committed.zxid(), known);
     }
 

@@ -195,11 +195,7 @@ public final class Applier {
     /** Returns whether the last applied configuration lists this peer's id. */
     public boolean isVoter() {
         return !configurations.isEmpty()
-                && configurations
-                        .get(configurations.size() - 1)
-                        .configuration()
-                        .voters()
-                        .containsKey(self);
+                && configurations.getLast().configuration().voters().containsKey(self);
     }
 
     /** Returns the header for a snapshot of the current state, or null until the first seal is applied (rule B4). */

@@ -22,10 +22,7 @@ public final class SettingsCheck {
     public static @Nullable String contradiction(PeerSettings settings, List<ConfigurationEntry> configurations) {
         FormationId pinned = settings.identity().pinned();
         if (pinned != null && !configurations.isEmpty()) {
-            FormationId held = configurations
-                    .get(configurations.size() - 1)
-                    .configuration()
-                    .formation();
+            FormationId held = configurations.getLast().configuration().formation();
             if (!held.equals(pinned)) {
                 return "its data directory belongs to the cluster id " + held + ", but clusterId(...) is " + pinned
                         + ". Correct the setting, or give this node the right directory or an empty one";

@@ -55,7 +55,7 @@ record GroupHeader(
 
     /** Rounds {@code position} up to the next offset at which a group may start. */
     static long align(long position) {
-        return (position + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+        return Math.ceilDiv(position, ALIGNMENT) * ALIGNMENT;
     }
 
     /** Returns the value that ties a header to its batches: their count, or with a salt a checksum. */

@@ -63,7 +63,7 @@ final class IntactPrefix {
         walk.run();
         last = mayHaveBeenReplaced(walk.at, walk.generation) ? base : walk.at;
         formed = snapshot != null || (last.isAfter(base) && walk.summary.isSealed());
-        Zxid known = snapshots.isEmpty() ? walk.known : Zxid.max(walk.known, snapshots.get(0));
+        Zxid known = snapshots.isEmpty() ? walk.known : Zxid.max(walk.known, snapshots.getFirst());
         lastKnown = meta == null ? known : Zxid.max(known, Zxid.max(meta.bound(), meta.base()));
     }
 
@@ -163,8 +163,8 @@ final class IntactPrefix {
      * been retired while the deletion of a truncated one was postponed.
      */
     private boolean mayHaveBeenReplaced(Zxid reached, long generation) {
-        Zxid covered =
-                Zxid.max(snapshots.isEmpty() ? Zxid.NONE : snapshots.get(0), meta == null ? Zxid.NONE : meta.base());
+        Zxid covered = Zxid.max(
+                snapshots.isEmpty() ? Zxid.NONE : snapshots.getFirst(), meta == null ? Zxid.NONE : meta.base());
         Predicate<Zxid> followsGap = start -> reached.isBefore(start) && !start.isAfter(covered);
         return (meta != null && meta.generation() > generation && followsGap.test(meta.start()))
                 || segments.stream().anyMatch(name -> name.generation() > generation && followsGap.test(name.start()));
@@ -260,7 +260,7 @@ final class IntactPrefix {
                 SegmentName name, FileWindow window, long position, GroupHeader header, Zxid stop) throws IOException {
             if (!name.isRecycled()
                     || (meta != null && !stop.isAfter(meta.bound()))
-                    || !segments.get(segments.size() - 1).start().isBefore(stop)) {
+                    || !segments.getLast().start().isBefore(stop)) {
                 return false;
             }
             try {

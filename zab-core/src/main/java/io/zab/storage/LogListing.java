@@ -59,7 +59,7 @@ public final class LogListing {
         checkFormat();
         List<SegmentName> segments = findSegments();
         if (!segments.isEmpty()) {
-            startAt(segments.get(0));
+            startAt(segments.getFirst());
         }
         for (int i = 0; i < segments.size() && !isDone(); i++) {
             SegmentName name = segments.get(i);

@@ -231,7 +231,7 @@ final class LogScan {
      * write. Either proves that the expected group was once durable.
      */
     private boolean isFollowedByGroup(long position) throws IOException {
-        Segment newest = segments.get(segments.size() - 1);
+        Segment newest = segments.getLast();
         DiskFile file = newest.file();
         FileWindow window = new FileWindow(file, WINDOW_BYTES);
         long size = file.size();
@@ -247,7 +247,7 @@ final class LogScan {
 
     /** Checks that the log, accepted epoch, durable bound and snapshot are consistent. */
     private void check() throws IOException {
-        Segment newest = segments.get(segments.size() - 1);
+        Segment newest = segments.getLast();
         if (at.isBefore(bound)) {
             throw new Corruption(
                     newest.path(), newest.end(), "the log ends at " + at + ", but was durable up to " + bound);
@@ -259,7 +259,7 @@ final class LogScan {
                     "the log ends at " + at + ", but the accepted epoch is only "
                             + meta.promise().epoch());
         }
-        SegmentName first = segments.get(0).name();
+        SegmentName first = segments.getFirst().name();
         if (first.start().isAfter(meta.base())) {
             throw new Corruption(
                     first.path(),
@@ -273,7 +273,7 @@ final class LogScan {
             throw new Corruption(
                     newest.path(), newest.end(), "no batch in the log ends at the snapshot's zxid " + meta.base());
         }
-        if (!bound.equals(unproven.isEmpty() ? at : unproven.get(0).previous())) {
+        if (!bound.equals(unproven.isEmpty() ? at : unproven.getFirst().previous())) {
             throw new Corruption(newest.path(), newest.end(), "no batch ends at the durable bound " + bound);
         }
     }

@@ -35,8 +35,8 @@ final class LogSummary {
 
     /** Adds the next batch of the history. */
     void add(Batch batch) {
-        if (ends.get(ends.size() - 1).epoch() == batch.epoch()) {
-            ends.remove(ends.size() - 1);
+        if (ends.getLast().epoch() == batch.epoch()) {
+            ends.removeLast();
         }
         ends.add(new Place(batch.last(), batch.leadership()));
         if (batch.first().isAfter(covered)) {

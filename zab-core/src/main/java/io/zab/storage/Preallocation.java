@@ -33,6 +33,6 @@ final class Preallocation {
         // The step grows with the file, so that a small log stays small.
         long step = Math.max(STEP_BYTES_MIN, Long.highestOneBit(dataBytes));
         step = Math.min(step, Math.min(STEP_BYTES_MAX, segmentBytes));
-        return (dataBytes + step - 1) / step * step;
+        return Math.ceilDiv(dataBytes, step) * step;
     }
 }

@@ -113,10 +113,7 @@ public record RestoredDirectory(String cluster, PeerId peer, FormationId cluster
     private SnapshotHeader header(SnapshotHeader old) {
         SortedMap<PeerId, StorageId> voters = new TreeMap<>();
         voters.put(peer, storage);
-        int payloadBytesMax = old.configurations()
-                .get(old.configurations().size() - 1)
-                .configuration()
-                .payloadBytesMax();
+        int payloadBytesMax = old.configurations().getLast().configuration().payloadBytesMax();
         Configuration configuration = new Configuration(clusterId, voters, payloadBytesMax);
         return new SnapshotHeader(
                 old.zxid(),

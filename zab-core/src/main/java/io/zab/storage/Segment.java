@@ -143,7 +143,7 @@ final class Segment {
      * A recycled file may have left the page cache, and the kernel would read a page before it changed a part of it.
      */
     private long paddedEnd(long groupEnd) {
-        long pageEnd = (groupEnd + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+        long pageEnd = Math.ceilDiv(groupEnd, PAGE_BYTES) * PAGE_BYTES;
         return name.isRecycled() && pageEnd <= filled ? pageEnd : GroupHeader.align(groupEnd);
     }
 

@@ -63,7 +63,7 @@ final class SegmentedLog implements AutoCloseable {
 
     /** The zxid before the first record that can be read. */
     Zxid base() {
-        return segments.get(0).name().start();
+        return segments.getFirst().name().start();
     }
 
     /** The size of the written groups. */
@@ -91,7 +91,7 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     private Segment newest() {
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 
     /** Queues a batch for the next group, without copying it. */
@@ -124,8 +124,8 @@ final class SegmentedLog implements AutoCloseable {
                 number,
                 metaNumber,
                 bound,
-                batches.get(0).previous(),
-                batches.get(batches.size() - 1).last(),
+                batches.getFirst().previous(),
+                batches.getLast().last(),
                 Math.toIntExact(length),
                 GroupHeader.batchCheck(segment.name().salt(), batches),
                 segment.name().salt());
@@ -136,7 +136,7 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     private void ensureStaging(long wanted) {
-        long capacity = Math.min(STAGING_BYTES, Math.max(FIRST_STAGING_BYTES, Long.highestOneBit(wanted - 1) * 2));
+        long capacity = Math.clamp(Long.highestOneBit(wanted - 1) * 2, FIRST_STAGING_BYTES, STAGING_BYTES);
         if (staging.capacity() < capacity) {
             staging = ByteBuffer.allocate((int) capacity);
         }

@@ -74,7 +74,7 @@ final class SnapshotChunkReader {
             int length = (int) Math.min(FULL_CHUNK_BYTES, end - from);
             cache(from, readChunk(from, length, number, length - SnapshotFormat.CHUNK_HEAD_BYTES));
         } else {
-            long chunks = (end - headBytes + FULL_CHUNK_BYTES - 1) / FULL_CHUNK_BYTES;
+            long chunks = Math.ceilDiv(end - headBytes, FULL_CHUNK_BYTES);
             cache(end, readChunk(end, SnapshotFormat.END_BYTES, chunks, 0));
         }
     }

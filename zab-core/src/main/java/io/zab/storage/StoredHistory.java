@@ -89,7 +89,7 @@ public final class StoredHistory implements AutoCloseable {
         if (marked) {
             // A negative offset is the rollback marker, which is not corruption.
             Inspection.of(disk).damages().stream()
-                    .filter(other -> other.offset() >= 0 && !other.equals(found.get(0)))
+                    .filter(other -> other.offset() >= 0 && !other.equals(found.getFirst()))
                     .forEach(found::add);
         }
         SalvagePlan plan = new SalvagePlan(
@@ -184,7 +184,7 @@ public final class StoredHistory implements AutoCloseable {
                 found.add(Checkpoint.read(new DataInputStream(state.open())));
             }
         });
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /** Returns whether an observer that skips data wrote the base snapshot. */

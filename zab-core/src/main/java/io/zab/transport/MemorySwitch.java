@@ -210,7 +210,7 @@ final class MemorySwitch {
 
     private @Nullable MemoryEndpoint peerAt(PeerId peer) {
         List<MemoryEndpoint> all = endpoints.get(peer);
-        return all == null || all.isEmpty() ? null : all.get(0);
+        return all == null || all.isEmpty() ? null : all.getFirst();
     }
 
     private @Nullable MemoryLink link(MemoryEndpoint from, PeerId to, long number) {

@@ -36,9 +36,8 @@ final class Timeline {
     /** Adds a user. The first user starts the thread. */
     synchronized void retain() {
         if (users == 0) {
-            Thread started = new Thread(this::loop, "zab-in-memory-network");
-            started.setDaemon(true);
-            started.start();
+            Thread started =
+                    Thread.ofPlatform().daemon().name("zab-in-memory-network").start(this::loop);
             thread = started;
         }
         users++; // Only now, because the start can fail.

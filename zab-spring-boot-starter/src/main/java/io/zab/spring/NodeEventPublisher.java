@@ -60,8 +60,7 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
     public synchronized void start() {
         running = true;
         if (thread == null) {
-            thread = new Thread(this::publishUntilStopped, "zab-spring-events");
-            thread.setDaemon(true);
+            thread = Thread.ofPlatform().daemon().name("zab-spring-events").unstarted(this::publishUntilStopped);
             thread.start();
         }
     }
@@ -95,7 +94,7 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
 
     private static void awaitEnd(Thread publishing) {
         try {
-            publishing.join(STOP_TIMEOUT.toMillis());
+            publishing.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -195,7 +195,7 @@ final class ZookeeperMount implements OptionalMount {
         set(
                 "request-max",
                 properties.requestMax(),
-                size -> builder.requestBytesMax((int) Math.max(0, Math.min(Integer.MAX_VALUE, size.toBytes()))));
+                size -> builder.requestBytesMax(Math.clamp(size.toBytes(), 0, Integer.MAX_VALUE)));
         set("reap-interval", properties.reapInterval(), builder::reapInterval);
     }
 

@@ -112,7 +112,7 @@ final class Contents {
             db.execute("DROP TABLE zab_local_terms");
         } else {
             List<String> columns = columnsOf(table);
-            writeColumns("table " + name, table, columns, List.of(ALIAS + "." + columns.get(0)));
+            writeColumns("table " + name, table, columns, List.of(ALIAS + "." + columns.getFirst()));
         }
     }
 

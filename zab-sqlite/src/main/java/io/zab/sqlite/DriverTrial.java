@@ -35,7 +35,7 @@ final class DriverTrial {
 
     private static void defineFunctions(SqlFunctions functions) throws SQLException {
         functions.collation("plain", String::compareTo);
-        functions.function("same", 1, args -> args.get(0));
+        functions.function("same", 1, args -> args.getFirst());
         functions.function("truth", 0, args -> true);
     }
 

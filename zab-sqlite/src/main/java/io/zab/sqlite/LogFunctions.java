@@ -84,7 +84,7 @@ final class LogFunctions implements AutoCloseable {
             });
         }
         define("rightstr", 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, args -> {
-            if (args.get(0) != null
+            if (args.getFirst() != null
                     && calculate("SELECT CAST(?2 AS INTEGER)", args) instanceof Number length
                     && length.intValue() < 0) {
                 throw SqlRules.refusal("rightstr() with the length " + length, "it is negative. Use substr()");

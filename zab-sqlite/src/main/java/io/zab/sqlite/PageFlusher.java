@@ -129,8 +129,10 @@ final class PageFlusher implements AutoCloseable {
                 pages = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
             }
             AsynchronousFileChannel channel = pages;
-            thread = new Thread(() -> flush(view, channel, queries), "zab-sqlite-flush");
-            thread.setDaemon(true);
+            thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("zab-sqlite-flush")
+                    .unstarted(() -> flush(view, channel, queries));
             thread.start();
             pin = view;
         } catch (IOException | OutOfMemoryError e) {
@@ -188,7 +190,7 @@ final class PageFlusher implements AutoCloseable {
         // This commit changes nothing, but leaves the pin behind the WAL's end.
         writer.db.execute("PRAGMA main.user_version = " + writer.db.number("PRAGMA main.user_version"));
         long frames = Long.parseLong(
-                writer.db.rows("PRAGMA main.wal_checkpoint(PASSIVE)").get(0)[2]);
+                writer.db.rows("PRAGMA main.wal_checkpoint(PASSIVE)").getFirst()[2]);
         heldByQueries = admission.onCopied(frames * (FRAME_HEADER_BYTES + writer.db.number("PRAGMA main.page_size")));
         return wal.bytes();
     }

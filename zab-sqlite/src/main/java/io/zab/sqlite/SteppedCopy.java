@@ -22,9 +22,7 @@ final class SteppedCopy implements AutoCloseable {
     private final Fsync fsync;
     private final AsynchronousFileChannel file;
     private final ExecutorService syncer = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "zab-sqlite-copy");
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().daemon().name("zab-sqlite-copy").unstarted(task);
     });
 
     private CompletableFuture<?> lastSync = CompletableFuture.completedFuture(true);

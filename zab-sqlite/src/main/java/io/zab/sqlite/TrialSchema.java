@@ -119,7 +119,7 @@ final class TrialSchema implements AutoCloseable {
                 if (!errors.isEmpty()) {
                     return new Problem(
                             version,
-                            "script " + version + " does not compile: " + errors.get(0)
+                            "script " + version + " does not compile: " + errors.getFirst()
                                     + ". Correct it, or start the previous release");
                 }
             }

@@ -245,8 +245,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
 
     /** Records a transaction the first time any peer applies it. */
     void applied(Transaction transaction) {
-        if (history.isEmpty()
-                || transaction.zxid().isAfter(history.get(history.size() - 1).zxid())) {
+        if (history.isEmpty() || transaction.zxid().isAfter(history.getLast().zxid())) {
             history.add(transaction);
             transactions.run();
         }
@@ -270,8 +269,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
 
     @Override
     public void end() {
-        Zxid last =
-                history.isEmpty() ? Zxid.NONE : history.get(history.size() - 1).zxid();
+        Zxid last = history.isEmpty() ? Zxid.NONE : history.getLast().zxid();
         try {
             checkAtEnd(last);
         } catch (Violation e) {

@@ -114,7 +114,7 @@ public final class ZkServer {
 
     /** Returns the names that {@link #report} accepts, without their aliases. */
     public static List<String> reportNames() {
-        return Reports.COMMANDS.stream().map(names -> names.get(0)).toList();
+        return Reports.COMMANDS.stream().map(names -> names.getFirst()).toList();
     }
 
     /**

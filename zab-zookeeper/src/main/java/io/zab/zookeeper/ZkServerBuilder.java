@@ -150,7 +150,7 @@ public final class ZkServerBuilder {
     /** Sets how often the leader deletes empty containers and expired TTL nodes. The default is one minute. */
     public ZkServerBuilder reapInterval(Duration interval) {
         require(
-                interval.compareTo(Duration.ZERO) > 0 && interval.compareTo(SESSION_TIMEOUT_MAX) <= 0,
+                interval.isPositive() && interval.compareTo(SESSION_TIMEOUT_MAX) <= 0,
                 "The reap interval is " + interval + ". It must be positive, and at most 24 days");
         reapInterval = interval;
         return this;

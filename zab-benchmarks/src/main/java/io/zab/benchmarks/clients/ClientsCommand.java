@@ -106,7 +106,7 @@ public final class ClientsCommand extends Subcommand {
             throws Exception {
         holders.growTo(clients);
         for (boolean freeze : List.of(true, false)) {
-            Thread.sleep(timing.warmUp().toMillis());
+            Thread.sleep(timing.warmUp());
             holders.requireAllHolds();
             long connections = balancer.connections();
             ChildJvm leader = servers.leader();
@@ -135,10 +135,10 @@ public final class ClientsCommand extends Subcommand {
         for (int count : List.of(clients / 10, clients)) {
             holders.growTo(count);
             progress.accept("measuring " + count + " idle clients");
-            Thread.sleep(timing.warmUp().toMillis());
+            Thread.sleep(timing.warmUp());
             long zxid = servers.appliedZxid();
             long cpu = servers.cpuNanos();
-            Thread.sleep(timing.measured().toMillis());
+            Thread.sleep(timing.measured());
             double share =
                     (double) (servers.cpuNanos() - cpu) / timing.measured().toNanos();
             table.add(String.format(

@@ -116,7 +116,7 @@ final class Isolation {
 
     private static void letRun(Case each, Voters voters, Duration time) throws Exception {
         if (each != Case.SLOW_VOTER) {
-            Thread.sleep(time.toMillis());
+            Thread.sleep(time);
             return;
         }
         ChildJvm voter = voters.otherFollower();

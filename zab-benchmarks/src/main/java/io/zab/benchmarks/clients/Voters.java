@@ -33,7 +33,7 @@ public final class Voters implements AutoCloseable {
 
     /** @param roundTrip what is added between the first voter and the others */
     Voters(Product system, Path directory, Duration roundTrip) throws Exception {
-        int firstPort = Loopback.freePorts(COUNT * PORTS_PER_VOTER).get(0);
+        int firstPort = Loopback.freePorts(COUNT * PORTS_PER_VOTER).getFirst();
         try {
             for (int index = 0; index < COUNT; index++) {
                 jvms.add(new ChildJvm(
@@ -60,7 +60,7 @@ public final class Voters implements AutoCloseable {
     }
 
     int firstPort() {
-        return clientPorts.get(0);
+        return clientPorts.getFirst();
     }
 
     int leaderPort() {

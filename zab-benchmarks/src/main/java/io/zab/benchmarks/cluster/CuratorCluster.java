@@ -41,7 +41,7 @@ public final class CuratorCluster implements Cluster {
             }
             Waits.until("a ZooKeeper server leads", () -> {
                 Collections.rotate(cluster.servers, 1);
-                return cluster.servers.get(0).isLeader();
+                return cluster.servers.getFirst().isLeader();
             });
             for (EnsembleServer server : cluster.servers) {
                 cluster.clients.add(connect(server.address(), Waits.LIMIT));
@@ -126,12 +126,12 @@ public final class CuratorCluster implements Cluster {
 
     @Override
     public int queueLength() throws Exception {
-        return clients.get(0).getChildren().forPath(CuratorQueue.PATH).size();
+        return clients.getFirst().getChildren().forPath(CuratorQueue.PATH).size();
     }
 
     @Override
     public void create(String key) throws Exception {
-        clients.get(0).create().forPath("/" + key, new byte[0]);
+        clients.getFirst().create().forPath("/" + key, new byte[0]);
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class LogCluster implements AutoCloseable {
             }
             Waits.until("a zab node leads", () -> {
                 Collections.rotate(cluster.members, 1);
-                return cluster.members.get(0).node().status().role() == Role.LEADING;
+                return cluster.members.getFirst().node().status().role() == Role.LEADING;
             });
             return cluster;
         } catch (Exception e) {

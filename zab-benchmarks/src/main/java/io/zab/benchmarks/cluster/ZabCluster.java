@@ -42,7 +42,7 @@ public final class ZabCluster implements Cluster, Broker {
             }
             Waits.until("a zab node leads", () -> {
                 Collections.rotate(cluster.members, 1);
-                return cluster.members.get(0).isLeader();
+                return cluster.members.getFirst().isLeader();
             });
             return cluster;
         } catch (Exception e) {

@@ -98,10 +98,10 @@ public final class IdleCommand extends Subcommand {
         List<Path> processes = nodes.stream()
                 .map(node -> PROC.resolve(String.valueOf(node.pid())))
                 .toList();
-        Thread.sleep(timing.warmUp().toMillis());
+        Thread.sleep(timing.warmUp());
         long began = System.nanoTime();
         Map<Path, Usage> before = Usage.ofThreads(processes);
-        Thread.sleep(timing.measured().toMillis());
+        Thread.sleep(timing.measured());
         double nodeNanos = (double) (System.nanoTime() - began) * nodes.size();
         Usage used = Usage.between(before, Usage.ofThreads(processes));
         return String.format(

@@ -36,7 +36,7 @@ record Usage(long wakeUps, long zabNanos, long jvmNanos) {
         long nanos =
                 Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
         List<String> status = Files.readAllLines(thread.resolve("status"));
-        if (!status.get(0).startsWith("Name:\tzab-")) {
+        if (!status.getFirst().startsWith("Name:\tzab-")) {
             return new Usage(0, 0, nanos);
         }
         String switches = status.stream()

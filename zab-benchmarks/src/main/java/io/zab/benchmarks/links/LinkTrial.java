@@ -78,7 +78,7 @@ final class LinkTrial {
         }
         long loadStart = Span.now();
         Span baseline = new Span(loadStart + micros(plan.warmUp()) / 2, loadStart + micros(plan.warmUp()));
-        Thread.sleep(plan.warmUp().plus(PacedWrites.PROMPT).toMillis());
+        Thread.sleep(plan.warmUp().plus(PacedWrites.PROMPT));
 
         JvmCluster.Leader leader = cluster.awaitLeader();
         epoch = leader.epoch();
@@ -87,7 +87,7 @@ final class LinkTrial {
         long graceEnd = faultStart + micros(plan.grace());
         Span measured = new Span(graceEnd, graceEnd + micros(plan.measured()));
         while (Span.now() < measured.end() + micros(PacedWrites.PROMPT)) {
-            Thread.sleep(POLL.toMillis());
+            Thread.sleep(POLL);
             recordNewLeader(faultStart);
         }
         List<Integer> healthy = fault.healthyVoters(leader.voter());

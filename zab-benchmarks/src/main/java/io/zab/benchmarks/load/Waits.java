@@ -44,9 +44,7 @@ public final class Waits {
     /** Starts a task on a daemon thread of its own. Cancelling the result interrupts the task. */
     public static <T> Future<T> inThread(String name, Callable<T> task) {
         FutureTask<T> result = new FutureTask<>(task);
-        Thread thread = new Thread(result, name);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name(name).start(result);
         return result;
     }
 }

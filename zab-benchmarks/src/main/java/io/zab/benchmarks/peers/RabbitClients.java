@@ -140,13 +140,13 @@ final class RabbitClients implements Broker, AutoCloseable {
     @Override
     public CompletableFuture<?> offer(byte[] message) throws IOException {
         CompletableFuture<Boolean> confirm = new CompletableFuture<>();
-        publishers.get(0).publish(null, message, confirm);
+        publishers.getFirst().publish(null, message, confirm);
         return confirm;
     }
 
     @Override
     public AutoCloseable consume(boolean prefetch, Consumer<byte[]> handler) throws IOException {
-        Channel channel = connections.get(0).createChannel();
+        Channel channel = connections.getFirst().createChannel();
         Object handling = new Object();
         // RabbitMQ's count includes the message that is being handled.
         subscribe(channel, prefetch ? PREFETCH : 1, (tag, delivery) -> {
@@ -178,7 +178,7 @@ final class RabbitClients implements Broker, AutoCloseable {
     /** Counts only the ready messages. Those of a closed channel that lack an acknowledgement are ready again. */
     @Override
     public int queueLength() throws IOException {
-        return publishers.get(0).channel.queueDeclarePassive(QUEUE).getMessageCount();
+        return publishers.getFirst().channel.queueDeclarePassive(QUEUE).getMessageCount();
     }
 
     @Override

@@ -44,11 +44,11 @@ final class Chart {
         List<List<Summary>> rows = Summary.byRow(
                 results.stream().filter(result -> result.failure() == null).toList());
         for (List<Summary> row : rows) {
-            if (row.get(0).isFailover()) {
+            if (row.getFirst().isFailover()) {
                 chart.headings("", "Median, ms (shorter is better)", "Maximum, ms (shorter is better)");
                 chart.group(row, Summary::medianMillis);
             } else {
-                if (row.equals(rows.get(0))) {
+                if (row.equals(rows.getFirst())) {
                     chart.headings(
                             "Requests in flight", "Per second (longer is better)", "p99.9, ms (shorter is better)");
                 }
@@ -82,7 +82,7 @@ final class Chart {
     private void group(List<Summary> row, ToDoubleFunction<Summary> leftFigure) {
         shapes.append(
                 format("<line x1=\"%d\" x2=\"%d\" y1=\"%d\" y2=\"%3$d\"/>", MARGIN, WIDTH - MARGIN, top - GAP / 2));
-        text("heading", MARGIN, row.get(0).row().label());
+        text("heading", MARGIN, row.getFirst().row().label());
         for (Summary summary : row) {
             text("end", SYSTEM_RIGHT, summary.system().label() + (summary.isWeakerRead() ? " *" : ""));
             bar(LEFT_BARS, summary, row, leftFigure);

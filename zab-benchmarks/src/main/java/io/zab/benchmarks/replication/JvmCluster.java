@@ -85,7 +85,7 @@ public final class JvmCluster implements AutoCloseable {
         for (int voter = 0; voter < voters(); voter++) {
             statuses.add(jvm(voter).status(voter));
         }
-        long epoch = statuses.get(0).epoch();
+        long epoch = statuses.getFirst().epoch();
         if (epoch == 0 || statuses.stream().anyMatch(status -> status.epoch() != epoch)) {
             return Optional.empty();
         }

@@ -196,10 +196,10 @@ final class ScaleRun {
     }
 
     private double measureIdleCpu() throws Exception {
-        Thread.sleep(SETTLE.toMillis());
+        Thread.sleep(SETTLE);
         long cpuBefore = leaderJvm().nodeCpuNanos();
         long start = System.nanoTime();
-        Thread.sleep(plan.timing().measured().toMillis());
+        Thread.sleep(plan.timing().measured());
         return 1e3 * (leaderJvm().nodeCpuNanos() - cpuBefore) / (System.nanoTime() - start);
     }
 

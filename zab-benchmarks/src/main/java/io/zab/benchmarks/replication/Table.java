@@ -22,7 +22,7 @@ final class Table {
             for (Summary summary : row) {
                 OptionalDouble ratio = summary.ratioToBestPeer(row);
                 table.add(
-                        summary.equals(row.get(0)) ? label(summary) : "",
+                        summary.equals(row.getFirst()) ? label(summary) : "",
                         summary.system().label() + (summary.isWeakerRead() ? " (not strictly linearizable)" : ""),
                         figures(summary),
                         String.valueOf(summary.count()),

@@ -234,7 +234,7 @@ final class RocksSuite {
         while (!start.isDone()) {
             slowestWrite = Math.max(slowestWrite, cluster.write(leader, 1, 1));
             List<File> installed = installMillis < 0 ? snapshots(cluster, empty) : List.of();
-            long lastByteMillis = installed.isEmpty() ? 0 : installed.get(0).lastModified();
+            long lastByteMillis = installed.isEmpty() ? 0 : installed.getFirst().lastModified();
             if (lastByteMillis > 0) {
                 installMillis = System.currentTimeMillis() - lastByteMillis;
             }

@@ -46,7 +46,7 @@ final class Dqlite {
         List<Integer> ports = Loopback.freePorts(3);
         List<String> nodes =
                 ports.stream().map(port -> Loopback.HOST + ":" + port).toList();
-        String first = nodes.get(0);
+        String first = nodes.getFirst();
         try (Daemons daemons = new Daemons(directory)) {
             Process leader = daemons.start(
                     "leader",

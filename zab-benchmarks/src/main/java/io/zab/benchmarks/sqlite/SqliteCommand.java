@@ -120,7 +120,7 @@ public final class SqliteCommand extends Subcommand {
         }
         all.addAll(others);
         takeTurns(all, runner);
-        compare(table, one.name + "; beside dqlite", one, others.get(0));
+        compare(table, one.name + "; beside dqlite", one, others.getFirst());
         Series best = Collections.max(others, Comparator.comparingDouble(Series::median));
         compare(table, many.name + "; beside dqlite's best", many, best);
         StringBuilder notes = new StringBuilder("\n- dqlite's version: " + Dqlite.version() + "\n");

@@ -28,7 +28,7 @@ public abstract class Subcommand implements Callable<Integer> {
         CommandLine parent = commandLine.getParent();
         // The parent has options of the same names, which would be ignored.
         if (parent != null && !parent.getParseResult().matchedOptions().isEmpty()) {
-            String option = parent.getParseResult().matchedOptions().get(0).longestName();
+            String option = parent.getParseResult().matchedOptions().getFirst().longestName();
             throw new ParameterException(
                     commandLine, option + " comes before the word " + commandLine.getCommandName() + ". Put it after");
         }

@@ -56,11 +56,11 @@ final class ClosedLoop {
         List<Future<Boolean>> submitters = Stream.generate(() -> Waits.inThread("load", this::submit))
                 .limit(blocking ? inFlight : 1)
                 .toList();
-        Thread.sleep(timing.warmUp().toMillis());
+        Thread.sleep(timing.warmUp());
         Duration cpuBefore = cpuTime.get();
         long start = System.nanoTime();
         measuring = true;
-        Thread.sleep(timing.measured().toMillis());
+        Thread.sleep(timing.measured());
         // A system that stalls throughout gets a low rate instead of no result.
         Waits.until("a request succeeds (the last error was " + lastFailure + ")", () -> micros.getTotalCount() > 0);
         measuring = false;

@@ -58,7 +58,7 @@ public final class HolderProcess implements AutoCloseable {
                 : CuratorCluster.mutex(CuratorCluster.connect(arguments[1], CURATOR_SESSION), LOCK);
         mutex.lock();
         ChildJvm.reply("held");
-        Thread.sleep(Waits.LIMIT.toMillis());
+        Thread.sleep(Waits.LIMIT);
         Runtime.getRuntime().halt(1);
     }
 

@@ -74,7 +74,7 @@ final class Ensemble implements AutoCloseable {
                     leaders.add(server);
                 }
             }
-            return leaders.size() == 1 ? Optional.of(leaders.get(0)) : Optional.empty();
+            return leaders.size() == 1 ? Optional.of(leaders.getFirst()) : Optional.empty();
         });
     }
 

@@ -42,7 +42,7 @@ final class Failover {
                 writers.add(Waits.inThread("writer", () -> write(client, node)));
             }
             Waits.until("every client has written", () -> writing.getCount() == 0);
-            Thread.sleep(load.toMillis());
+            Thread.sleep(load);
             if (ensemble.awaitLeader() != leader || clients.stream().anyMatch(Client::wasDisconnected)) {
                 throw new IllegalStateException("The leader changed or a client was disconnected before the kill");
             }

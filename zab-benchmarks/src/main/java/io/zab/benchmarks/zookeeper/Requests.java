@@ -27,7 +27,7 @@ final class Requests implements AutoCloseable {
             for (int port : ensemble.followerPorts()) {
                 clients.add(new Client(List.of(port)));
             }
-            String parent = clients.get(0).createUnique("/requests-");
+            String parent = clients.getFirst().createUnique("/requests-");
             List<Op> creates = new ArrayList<>();
             for (int caller = 0; caller < callers; caller++) {
                 String path = parent + "/" + caller;

@@ -83,7 +83,7 @@ final class Results {
             return first.isEmpty() ? second : first;
         }
         boolean firstIsHigher = Figures.median(first, Figure::value) > Figures.median(second, Figure::value);
-        return firstIsHigher == first.get(0).higherIsBetter() ? first : second;
+        return firstIsHigher == first.getFirst().higherIsBetter() ? first : second;
     }
 
     /** Divides the medians so that a ratio above 1 means that zab is ahead. */
@@ -96,6 +96,6 @@ final class Results {
         if (ours <= 0 || theirs <= 0) {
             return "-";
         }
-        return String.format(Locale.ROOT, "%.2f", zab.get(0).higherIsBetter() ? ours / theirs : theirs / ours);
+        return String.format(Locale.ROOT, "%.2f", zab.getFirst().higherIsBetter() ? ours / theirs : theirs / ours);
     }
 }

@@ -194,6 +194,7 @@ final class Activations {
         effects.mountsPending(
                 pending.isEmpty()
                         ? null
-                        : describeMissing(pending.get(0).id(), pending.get(0).version()));
+                        : describeMissing(
+                                pending.getFirst().id(), pending.getFirst().version()));
     }
 }

@@ -66,7 +66,7 @@ final class ChangeRelay {
 
     void onRequest(PeerId from, long link, Note.Change request, long now) {
         effects.info("peer " + from + " requests " + request.change());
-        long deadline = now + Math.max(0, Math.min(request.timeoutNanos(), TIMEOUT_NANOS_MAX));
+        long deadline = now + Math.clamp(request.timeoutNanos(), 0, TIMEOUT_NANOS_MAX);
         effects.decideChange(
                 request.change(),
                 deadline,

@@ -93,7 +93,7 @@ final class VoterCandidates {
         if (missing.isEmpty()) {
             return null;
         }
-        MountVersion first = missing.get(0);
+        MountVersion first = missing.getFirst();
         String machine = first.id() == 0 ? "stateMachine(...)" : "version " + first.version() + " of " + first.label();
         String remedy = "Start it with the same state machines as the leader";
         return announced.containsKey(peer)

@@ -130,7 +130,7 @@ public final class History {
     /** The newest configuration. One exists as soon as the log holds an epoch record. */
     public ConfigurationEntry newestConfiguration() {
         Invariant.check(!configurations.isEmpty(), "the log that ends at %s holds no configuration", last);
-        return configurations.get(configurations.size() - 1);
+        return configurations.getLast();
     }
 
     /** Whether this configuration has a seal that is known to be committed, and so can never be truncated. */

@@ -40,7 +40,7 @@ final class ComparisonHistory {
                 node -> !done.kind.atStart() && !nextVoters.contains(node) && !done.hasReported(node);
         rowDifferences = done.rowDifferences();
         excused.addAll(done.history.excused);
-        excused.removeIf(pair -> hasLeft.test(pair.get(0)));
+        excused.removeIf(pair -> hasLeft.test(pair.getFirst()));
         done.digests.values().stream().filter(Comparison::isScanned).forEach(all -> excuse(done, all));
         agreed.putAll(done.history.agreed);
         rowsAgreed.putAll(done.history.rowsAgreed);

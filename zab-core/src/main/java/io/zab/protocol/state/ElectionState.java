@@ -83,7 +83,7 @@ public final class ElectionState {
     public void recordLeadershipFailure() {
         failures++;
         // Outlast the next candidate's attempt. Otherwise two candidates could alternate forever and starve a third.
-        int multiplier = Math.max(1, Math.min(timeouts, TIMEOUT_MULTIPLIER_MAX));
+        int multiplier = Math.clamp(timeouts, 1, TIMEOUT_MULTIPLIER_MAX);
         long timeout = multiplier * retryNanos();
         long pause = timeout + context.random.nextLong(Math.max(1, timeout));
         if (failures >= 3) {

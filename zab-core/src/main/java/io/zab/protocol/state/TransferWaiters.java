@@ -37,7 +37,7 @@ public final class TransferWaiters {
 
     /** Returns how long this peer waits for a named successor to announce itself, which takes one round trip. */
     public long successorWaitNanos() {
-        long extra = sent.isEmpty() ? 0 : sent.get(sent.size() - 1).extraNanos;
+        long extra = sent.isEmpty() ? 0 : sent.getLast().extraNanos;
         return context.settings.timings().handOver().toNanos() + extra / 2;
     }
 

@@ -50,7 +50,8 @@ public final class ExportHealth {
         List<Thread> threads = jobs.threads();
         boolean wasStalled = clock.isStalled();
         if (clock.advance(!threads.isEmpty(), jobs.steps.get(), now)) {
-            scope.log().warnRateLimited("view stall", describeStall() + ". " + BlockedCalls.describe(threads.get(0)));
+            scope.log()
+                    .warnRateLimited("view stall", describeStall() + ". " + BlockedCalls.describe(threads.getFirst()));
         } else if (wasStalled && !clock.isStalled()) {
             // The view was only slow. With a fixed limit, each leader would give way again before its copy is ready.
             doublings = Math.min(doublings + 1, DOUBLINGS_MAX);

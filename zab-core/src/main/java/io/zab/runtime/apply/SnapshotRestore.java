@@ -83,7 +83,7 @@ public final class SnapshotRestore {
 
         Input(InputStream in, long fileBytes) {
             super(in);
-            fileMib = (fileBytes + MIB - 1) / MIB;
+            fileMib = Math.ceilDiv(fileBytes, MIB);
             count(0);
         }
 

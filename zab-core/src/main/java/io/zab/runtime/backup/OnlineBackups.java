@@ -111,7 +111,7 @@ public final class OnlineBackups {
         if (closed) {
             return closedException();
         }
-        if (deadline.isNegative() || deadline.isZero()) {
+        if (!deadline.isPositive()) {
             return new DeadlinePassedException(
                     NOT_WRITTEN + "the deadline of " + Nanos.millis(deadline) + " ms had already passed");
         }

@@ -54,7 +54,7 @@ final class PartialHistory {
             throw new ZabException("Record " + zxid + " reaches no state machine: it is zab's own, or a repeated"
                     + " request. Use the zxid that the node's failure names");
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Passes on the transactions that take effect, up to {@code end}. */
@@ -69,7 +69,7 @@ final class PartialHistory {
             List<String> corruption = history.plan().corruption();
             String advice = corruption.isEmpty()
                     ? "Check the zxid, or use another node's directory"
-                    : "Corruption may hide it: " + corruption.get(0)
+                    : "Corruption may hide it: " + corruption.getFirst()
                             + ". If the zxid is correct, use another node's directory";
             throw new ZabException("The log has no record " + end + ". The last one before it is " + applier.applied()
                     + ". " + advice);

@@ -5,8 +5,6 @@ public final class Threads {
     private Threads() {}
 
     public static Thread daemon(String name, Runnable body) {
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().daemon().name(name).unstarted(body);
     }
 }

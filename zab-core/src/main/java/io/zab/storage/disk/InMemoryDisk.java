@@ -162,9 +162,9 @@ public final class InMemoryDisk implements Disk {
         @Override
         public synchronized void setSize(long newSize) {
             if (newSize < size) {
-                int kept = (int) ((newSize + BLOCK - 1) / BLOCK);
+                int kept = (int) Math.ceilDiv(newSize, BLOCK);
                 while (blocks.size() > kept) {
-                    blocks.remove(blocks.size() - 1);
+                    blocks.removeLast();
                 }
                 int offset = (int) (newSize % BLOCK);
                 byte[] lastBlock = offset > 0 && blocks.size() == kept ? blocks.get(kept - 1) : null;

@@ -55,9 +55,8 @@ final class SpaceReclaimer implements AutoCloseable {
         }
         if (thread == null) {
             try {
-                Thread started = new Thread(this::run, "zab-reclaim");
-                started.setDaemon(true);
-                started.start();
+                Thread started =
+                        Thread.ofPlatform().daemon().name("zab-reclaim").start(this::run);
                 thread = started;
             } catch (OutOfMemoryError e) {
                 return false; // No thread could be created.

@@ -54,7 +54,7 @@ public final class OwnId {
         if (entries.size() == 1) {
             // An entry such as localhost matches on every replica, and each would be the only voter of its own cluster.
             throw new StartException(
-                    "zab.id is missing, and zab.peers has only the entry " + entries.get(0)
+                    "zab.id is missing, and zab.peers has only the entry " + entries.getFirst()
                             + ". List all voters. If this is the only instance, set zab.id, or use zab.standalone=true instead");
         }
         long deadline = System.nanoTime() + LOOKUP_NANOS;
@@ -78,8 +78,8 @@ public final class OwnId {
             throw new StartException("zab.id is missing, and several entries of zab.peers match " + self + ": "
                     + matches + ". Set zab.id to one of them");
         }
-        LOG.info("zab.id is not set; {} is the entry {} of zab.peers", self, matches.get(0));
-        return matches.get(0).peer().value();
+        LOG.info("zab.id is not set; {} is the entry {} of zab.peers", self, matches.getFirst());
+        return matches.getFirst().peer().value();
     }
 
     private static boolean isSameName(String name, String host) {
@@ -100,9 +100,7 @@ public final class OwnId {
     /** The JDK's resolver has no deadline and ignores interrupts, so each lookup gets a thread that can be left behind. */
     private static <T> Future<T> lookUp(Callable<T> lookup) {
         FutureTask<T> task = new FutureTask<>(lookup);
-        Thread thread = new Thread(task, "zab-own-id");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("zab-own-id").start(task);
         return task;
     }
 

@@ -28,7 +28,7 @@ public final class QueueExample {
             mails(cluster.get(1)).consume(1, mail -> {
                 System.out.println("node 1 takes \"" + mail.value() + "\", attempt " + mail.attempt());
                 taken.countDown();
-                Thread.sleep(Duration.ofHours(1).toMillis()); // Slow work. The consumer extends its lease meanwhile.
+                Thread.sleep(Duration.ofHours(1)); // Slow work. The consumer extends its lease meanwhile.
             });
             await(taken);
 

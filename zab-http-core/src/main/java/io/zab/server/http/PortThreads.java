@@ -17,8 +17,7 @@ public final class PortThreads {
 
     public ThreadFactory named(String name) {
         return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
+            Thread thread = Thread.ofPlatform().daemon().name(name).unstarted(task);
             synchronized (threads) {
                 threads.add(thread);
             }
@@ -33,7 +32,7 @@ public final class PortThreads {
         List<Thread> running;
         while (!(running = running()).isEmpty() && end - System.nanoTime() > 0) {
             try {
-                TimeUnit.NANOSECONDS.timedJoin(running.get(0), end - System.nanoTime());
+                TimeUnit.NANOSECONDS.timedJoin(running.getFirst(), end - System.nanoTime());
             } catch (InterruptedException e) {
                 interrupted = true;
             }

@@ -101,7 +101,7 @@ public final class Request {
             if (values.size() > 1 && !name.isEmpty() && !method.equals("GET")) {
                 throw new IllegalArgumentException("The parameter \"" + name + "\" is repeated. Give it only once");
             }
-            parameters.put(name, values.get(values.size() - 1));
+            parameters.put(name, values.getLast());
         });
         return new Request(method, path, parameters, headers, body, waited, client);
     }

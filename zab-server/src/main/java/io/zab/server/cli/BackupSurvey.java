@@ -92,11 +92,7 @@ final class BackupSurvey extends SimpleFileVisitor<Path> {
     private void add(Path file, long bytes) throws IOException {
         try (BackupFile backup = BackupFile.open(file)) {
             var configurations = backup.header().configurations();
-            String id = configurations
-                    .get(configurations.size() - 1)
-                    .configuration()
-                    .formation()
-                    .toString();
+            String id = configurations.getLast().configuration().formation().toString();
             byCluster
                     .computeIfAbsent(id, any -> new ArrayList<>())
                     .add(new Backup(id, backup.header().zxid(), bytes, file));

@@ -29,9 +29,10 @@ abstract class DeadLettersCommand extends QueueCommand.OnQueue {
         confirmation.require(this, verb + " " + total + " dead letters of queue " + name + "?");
         String seen = "seen=" + found.get("seen");
         URI server = lastServer();
-        Thread progress = new Thread(() -> showProgress(server, list + "&" + seen, total.longValue()), "zab-progress");
-        progress.setDaemon(true);
-        progress.start();
+        Thread progress = Thread.ofPlatform()
+                .daemon()
+                .name("zab-progress")
+                .start(() -> showProgress(server, list + "&" + seen, total.longValue()));
         Object count;
         try {
             count = change("POST", console(action, filter) + seen, NO_BODY)
@@ -39,7 +40,7 @@ abstract class DeadLettersCommand extends QueueCommand.OnQueue {
                     .get("count");
         } finally {
             progress.interrupt();
-            progress.join(POLL.toMillis());
+            progress.join(POLL);
         }
         if (terminal.isInteractive()) {
             terminal.err().println(count + " of " + total + " done");

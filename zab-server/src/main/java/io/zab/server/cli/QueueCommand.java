@@ -204,7 +204,7 @@ final class QueueCommand extends CommandGroup {
                     + Duration.ofMillis(inRange("--wait", waitMillis, 0, Limits.DELAY.toMillis()))
                             .toNanos();
             do {
-                Duration wait = Duration.ofNanos(Math.max(0, Math.min(POLL.toNanos(), end - System.nanoTime())));
+                Duration wait = Duration.ofNanos(Math.clamp(end - System.nanoTime(), 0, POLL.toNanos()));
                 String take = path() + "/take?lease=" + lease.millis + "&wait=" + wait.toMillis();
                 // A take is safe to repeat: a message whose response was lost returns after its lease.
                 Answer answer = successful(read(attempt("POST", take, NO_BODY, wait)));

@@ -147,7 +147,7 @@ abstract class RecipeCommand extends ClientCommand {
             if (!Boolean.TRUE.equals(answer.json().get("more"))) {
                 break;
             }
-            after = String.valueOf(page.get(page.size() - 1).get(columns[0]));
+            after = String.valueOf(page.getLast().get(columns[0]));
         }
         if (json) {
             terminal.out().println(Json.write(Json.object(array, all)));

@@ -61,8 +61,6 @@ public record ArrayLayout(long regionBytes, long sharedBytesMax, long unitBytes)
 
     long bytesOf(int length) {
         long size = (long) length + HEADER_BYTES;
-        return size <= sharedBytesMax
-                ? regionBytes / (regionBytes / size)
-                : (size + unitBytes - 1) / unitBytes * unitBytes;
+        return size <= sharedBytesMax ? regionBytes / (regionBytes / size) : Math.ceilDiv(size, unitBytes) * unitBytes;
     }
 }

@@ -59,8 +59,7 @@ final class Closing implements AutoCloseable {
     private static boolean ends(Part part) {
         Thread thread;
         try {
-            thread = new Thread(() -> close(part), "close " + part.what());
-            thread.setDaemon(true);
+            thread = Thread.ofPlatform().daemon().name("close " + part.what()).unstarted(() -> close(part));
             thread.start();
         } catch (OutOfMemoryError noThread) {
             close(part); // Only the part's own time limit applies.

@@ -47,7 +47,7 @@ public final class Failures {
 
     private static void explainUnknownWord(Terminal terminal, CommandLine.UnmatchedArgumentException problem) {
         CommandLine.Model.CommandSpec command = problem.getCommandLine().getCommandSpec();
-        String word = problem.getUnmatched().get(0);
+        String word = problem.getUnmatched().getFirst();
         boolean isCommand = !word.startsWith("-") && !command.subcommands().isEmpty();
         terminal.err().println(isCommand ? "Unknown command \"" + Terminal.escape(word) + "\"" : problem.getMessage());
         List<String> names = new ArrayList<>(command.subcommands().keySet());

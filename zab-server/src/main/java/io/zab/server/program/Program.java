@@ -96,7 +96,7 @@ public final class Program {
         }
         List<String> words = new ArrayList<>(List.of(args).subList(1, args.length));
         words.remove("help");
-        if (words.isEmpty() || commands.containsKey(words.get(0)) && !words.contains("--help")) {
+        if (words.isEmpty() || commands.containsKey(words.getFirst()) && !words.contains("--help")) {
             words.add("--help");
         }
         return words.toArray(String[]::new);

@@ -42,9 +42,9 @@ final class DataFolders {
                     && !setting.value().equals(TextFiles.clean(setting.raw()).strip())) {
                 warnings.add(
                         setting.name() + " has quotes or a comment, which ZooKeeper would take for a part of the path;"
-                                + " using " + show(folders.get(0)) + ". Write only the path");
+                                + " using " + show(folders.getFirst()) + ". Write only the path");
             }
-            return folders.get(0);
+            return folders.getFirst();
         }
         List<Path> used =
                 folders.stream().filter(folder -> holdsData(setting, folder)).toList();
@@ -56,8 +56,8 @@ final class DataFolders {
                 ? folders.stream()
                         .filter(folder -> Files.exists(folder.resolve("myid")))
                         .findFirst()
-                        .orElse(folders.get(0))
-                : used.get(0);
+                        .orElse(folders.getFirst())
+                : used.getFirst();
         warnings.add(ambiguity(setting, folders) + "; using " + show(chosen));
         return chosen;
     }

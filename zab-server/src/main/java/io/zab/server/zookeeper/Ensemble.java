@@ -50,8 +50,8 @@ record Ensemble(
             }
             return alone("standalone", 1, null);
         }
-        if (standalone && !servers.get(0).observer()) {
-            ServerLine only = servers.get(0);
+        if (standalone && !servers.getFirst().observer()) {
+            ServerLine only = servers.getFirst();
             return alone(only.address().host(), only.address().port(), only);
         }
         Path myidFile = dataDir.resolve("myid");

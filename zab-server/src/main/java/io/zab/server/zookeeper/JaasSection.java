@@ -45,7 +45,7 @@ record JaasSection(Map<String, String> users, @Nullable Keytab keytab) {
             } else if (!MODULES.contains(entry.getLoginModuleName())) {
                 throw ZooConfig.invalid("The section " + Terminal.escape(section)
                         + " of java.security.auth.login.config uses " + Terminal.escape(entry.getLoginModuleName())
-                        + ", but zab supports no custom modules. Use " + MODULES.get(0) + " or " + KERBEROS);
+                        + ", but zab supports no custom modules. Use " + MODULES.getFirst() + " or " + KERBEROS);
             }
             entry.getOptions().forEach((option, password) -> {
                 TextFiles.requireDecoded("The JAAS option " + option, option + password);

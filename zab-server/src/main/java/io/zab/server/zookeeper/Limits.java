@@ -103,7 +103,7 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
     }
 
     private Duration duration(long ticks) {
-        return Duration.ofMillis(Math.max(0, Math.min(TIMEOUT_MILLIS_MAX, ticks * tickMillis)));
+        return Duration.ofMillis(Math.clamp(ticks * tickMillis, 0, TIMEOUT_MILLIS_MAX));
     }
 
     Map<String, Object> reported(Path nodeDir, boolean standalone) {

@@ -75,7 +75,7 @@ final class OldData {
             return false;
         }
         if (!Files.exists(marker) || !hasState && config.ensemble.voters().size() == 1 && !config.ensemble.observer()) {
-            throw refused(files.get(0).getParent()
+            throw refused(files.getFirst().getParent()
                     + " holds ZooKeeper's data, which has not been imported according to " + marker
                     + ". If zab served the clients last, as before a restore, do not import it: move version-2 away."
                     + " If ZooKeeper did, as in a migration or after export-back, version-2 has the newest writes. Then stop ZooKeeper,"

@@ -33,7 +33,7 @@ final class ScriptSettings {
         Setting key = ZooConfig.dataDirKey(settings);
         List<Path> readings = DataFolders.readings(key);
         readings.forEach(folder -> System.out.println("reading " + folder.toAbsolutePath()));
-        Path dataDir = command.equals("stop") ? readings.get(0) : DataFolders.choose(key, warnings);
+        Path dataDir = command.equals("stop") ? readings.getFirst() : DataFolders.choose(key, warnings);
         System.out.println("data " + dataDir.toAbsolutePath());
         if (command.equals("status")) {
             printAddress(settings, dataDir, file.toAbsolutePath().resolveSibling(""));

@@ -45,9 +45,7 @@ public final class ZookeeperNode implements AutoCloseable {
     private final ZkServer server;
     private final CompletableFuture<@Nullable Void> imported = new CompletableFuture<>();
     private final ScheduledExecutorService background = Executors.newScheduledThreadPool(3, task -> {
-        Thread thread = new Thread(task, "zookeeper-files");
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().daemon().name("zookeeper-files").unstarted(task);
     });
 
     private ZookeeperNode(NodeRuntime runtime, ZabNode node, ZkServer server) {

@@ -72,7 +72,7 @@ final class LockTable {
             if (row == null || !row.owner.equals(owner)) {
                 return false;
             }
-            if (rest.compareTo(Duration.ZERO) > 0) {
+            if (rest.isPositive()) {
                 return write(name, row, UUID.randomUUID(), rest);
             }
             store.txn()

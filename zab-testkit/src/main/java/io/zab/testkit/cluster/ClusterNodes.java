@@ -179,7 +179,7 @@ final class ClusterNodes<T extends @Nullable Object> {
             throw new IllegalStateException("Cannot restore a cluster of " + voters.size()
                     + " voters: a restored cluster can have at most " + PeerSettings.VOTERS_MAX + ". Use fewer nodes");
         }
-        int first = voters.get(0);
+        int first = voters.getFirst();
         // The setup function may have changed the name.
         String cluster = incarnation(first).node().status().cluster();
         votersToRestore = voters;

@@ -180,9 +180,7 @@ final class ReplicaChecks {
     private void replayInTime(Replica replica, Consumer<List<Transaction>> replay) {
         List<Transaction> history = nodes.transactions().of(replica);
         FutureTask<Boolean> check = new FutureTask<>(() -> replay.accept(history), true);
-        Thread thread = new Thread(check, "zab-test-replay");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("zab-test-replay").start(check);
         long seconds = replica.isOnDisk() ? ON_DISK_SECONDS : REPLAY_SECONDS;
         try {
             check.get(seconds, TimeUnit.SECONDS);

@@ -87,7 +87,7 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
     private static List<Transaction> withRepeats(List<Transaction> transactions) {
         List<Transaction> history = new ArrayList<>(transactions);
         for (Transaction early : transactions.subList(0, Math.min(REPEATED, transactions.size()))) {
-            Transaction last = history.get(history.size() - 1);
+            Transaction last = history.getLast();
             history.add(new Transaction(last.zxid().plus(1), early.proposer(), last.leaderTime(), early.payload()));
         }
         return history;
@@ -148,7 +148,7 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
         return difference == null
                 ? null
                 : new AssertionError(where() + "the commands up to "
-                        + batch.get(batch.size() - 1).zxid() + " give another state after a restore: " + difference
+                        + batch.getLast().zxid() + " give another state after a restore: " + difference
                         + ADVICE);
     }
 

@@ -162,7 +162,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /** Starts a new {@linkplain ZabNodeBuilder#observer() observer} and returns its id. Does not wait for it. */
     public synchronized int addObserver() {
-        return nodes.add(Roster.Kind.OBSERVER, 1).get(0);
+        return nodes.add(Roster.Kind.OBSERVER, 1).getFirst();
     }
 
     /**
@@ -271,7 +271,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         synchronized (this) {
             voters = nodes.restore(backup);
         }
-        awaitReady(voters.get(0));
+        awaitReady(voters.getFirst());
         changeVoters(VoterChange.create().add(voters.stream().mapToInt(id -> id).toArray()));
         synchronized (this) {
             nodes.onRestored();

@@ -40,7 +40,7 @@ final class LocalCallbacks {
         List<Method> methods = Stream.of(type.getMethods())
                 .filter(method -> Modifier.isAbstract(method.getModifiers()))
                 .toList();
-        return type.isInterface() && methods.size() == 1 && receivesEvents(methods.get(0));
+        return type.isInterface() && methods.size() == 1 && receivesEvents(methods.getFirst());
     }
 
     private static boolean receivesEvents(Method method) {

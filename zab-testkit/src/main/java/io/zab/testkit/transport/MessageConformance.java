@@ -62,7 +62,7 @@ abstract class MessageConformance extends LinkConformance {
 
         one.send(2, ping);
 
-        assertEquals(ping, two.atLeast(1, LinkEvent.Received.class).get(0).message());
+        assertEquals(ping, two.atLeast(1, LinkEvent.Received.class).getFirst().message());
     }
 
     /** Without that field, the leader's wait for slow nodes can make a follower's writes fail. */

@@ -87,7 +87,7 @@ public abstract class TransportConformance extends MessageConformance {
         received.values().forEach(numbers -> {
             for (int i = 0; i < numbers.size(); i++) {
                 assertEquals(i, numbers.get(i) % 1000, numbers + "");
-                assertEquals(numbers.get(0) / 1000, numbers.get(i) / 1000, numbers + "");
+                assertEquals(numbers.getFirst() / 1000, numbers.get(i) / 1000, numbers + "");
             }
         });
     }

@@ -88,7 +88,7 @@ abstract class TransportFixture {
         SortedMap<PeerId, PeerAddress> moved = new java.util.TreeMap<>(addresses);
         moved.put(
                 PeerId.of(id),
-                new PeerAddress(PeerId.of(id), "127.0.0.1", FreePorts.ports(1).get(0)));
+                new PeerAddress(PeerId.of(id), "127.0.0.1", FreePorts.ports(1).getFirst()));
         return open(id, hello(id, "test", null), moved);
     }
 

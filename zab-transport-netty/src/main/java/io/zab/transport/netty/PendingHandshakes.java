@@ -44,9 +44,9 @@ final class PendingHandshakes {
                 .filter(handshake -> Objects.equals(pending.get(handshake), host))
                 .toList();
         if (fromHost.size() >= perAddressMax) {
-            fromHost.get(0).evict();
+            fromHost.getFirst().evict();
         } else if (pending.size() >= totalMax && !silent.isEmpty()) {
-            silent.get(0).evict();
+            silent.getFirst().evict();
         }
         return pending.size() < totalMax;
     }

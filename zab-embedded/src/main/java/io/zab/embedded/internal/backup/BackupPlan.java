@@ -15,9 +15,8 @@ public record BackupPlan(Path directory, Duration interval, int keep) {
     public boolean isInside(Path other) {
         Path absolute = directory.toAbsolutePath();
         CompletableFuture<Path> resolved = new CompletableFuture<>();
-        Thread thread = new Thread(() -> resolved.complete(real(absolute)), "zab-backup-dir");
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread =
+                Thread.ofPlatform().daemon().name("zab-backup-dir").start(() -> resolved.complete(real(absolute)));
         // A share that hangs must not keep the node from starting.
         Waiting.forEnd(thread, System.nanoTime() + RESOLVE_NANOS);
         return resolved.getNow(absolute.normalize()).startsWith(real(other.toAbsolutePath()));

@@ -60,9 +60,7 @@ public final class EarlierBackups {
             askedNanos = now;
         }
         if (!answered && !searching && now - retryNanos >= 0) {
-            Thread thread = new Thread(this::search, "zab-backup-dir");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().daemon().name("zab-backup-dir").start(this::search);
             searching = true;
         }
         String report = obstacle != null && now - askedNanos >= QUIET_NANOS ? "not ready: " + obstacle : warning;

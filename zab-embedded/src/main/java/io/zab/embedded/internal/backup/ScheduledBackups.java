@@ -117,7 +117,7 @@ public final class ScheduledBackups implements AutoCloseable {
             hasBackup = false;
         } else {
             long age = TimeUnit.NANOSECONDS.convert(Duration.between(newest.time(), now));
-            newestNanos = System.nanoTime() - Math.max(0, Math.min(age, Long.MAX_VALUE / 2));
+            newestNanos = System.nanoTime() - Math.clamp(age, 0, Long.MAX_VALUE / 2);
             hasBackup = true;
         }
         if (!hasBackup || !overdue().isZero()) {

@@ -44,7 +44,7 @@ public final class TokenText {
             throw new IllegalArgumentException(
                     lines.isEmpty() ? "holds no token" : "has " + lines.size() + " lines. Keep only one token");
         }
-        String token = lines.get(0).get(0);
+        String token = lines.getFirst().getFirst();
         if (TypedText.isUndecodable(token)) {
             throw new IllegalArgumentException(TypedText.UNDECODABLE.strip());
         } else if (!isToken(token)) {

@@ -155,7 +155,8 @@ final class ControlledNode {
             throw new IllegalStateException("The node's state is "
                     + view.state().name().toLowerCase(Locale.ROOT) + ", which allows only " + view.actions());
         }
-        acting = CompletableFuture.runAsync(() -> apply(action), task -> new Thread(task, action).start());
+        acting = CompletableFuture.runAsync(
+                () -> apply(action), task -> Thread.ofPlatform().name(action).start(task));
         return acting;
     }
 

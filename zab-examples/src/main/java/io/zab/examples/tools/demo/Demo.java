@@ -132,8 +132,10 @@ public final class Demo {
             for (int i = 0; i < WRITERS_PER_NODE; i++) {
                 Writer writer = new Writer(
                         writers.size() + 1, node.id() - 1, cluster.nodes(), client, ledger, watch, pause, throttle);
-                Thread thread = new Thread(writer, "writer-" + (writers.size() + 1));
-                thread.setDaemon(true);
+                Thread thread = Thread.ofPlatform()
+                        .daemon()
+                        .name("writer-" + (writers.size() + 1))
+                        .unstarted(writer);
                 writers.add(writer);
                 threads.add(thread);
                 thread.start();
@@ -234,7 +236,7 @@ public final class Demo {
     private static void sleepUntil(long nanos) throws InterruptedException {
         long left = nanos - System.nanoTime();
         if (left > 0) {
-            Thread.sleep(Duration.ofNanos(left).toMillis());
+            Thread.sleep(Duration.ofNanos(left));
         }
     }
 

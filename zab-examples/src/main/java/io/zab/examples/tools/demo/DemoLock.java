@@ -35,9 +35,7 @@ final class DemoLock {
     /** Starts a client. The methods that wait for the lock fail after {@code timeout}. */
     static DemoLock request(NodeClient client, NodeProcess node, Duration timeout) {
         DemoLock lock = new DemoLock(client, node, timeout);
-        Thread thread = new Thread(lock.grant, "lock-client-" + node.id());
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("lock-client-" + node.id()).start(lock.grant);
         return lock;
     }
 

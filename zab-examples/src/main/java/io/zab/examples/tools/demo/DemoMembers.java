@@ -116,7 +116,7 @@ final class DemoMembers {
         }
         changing = CompletableFuture.runAsync(
                 () -> change(nodes.get(leader - 1), id, action.equals("promote")),
-                task -> new Thread(task, action).start());
+                task -> Thread.ofPlatform().name(action).start(task));
         return changing;
     }
 

@@ -187,7 +187,7 @@ public final class HistoryDemo {
         awaitAnswers();
         victim.start();
         cluster.awaitAllReady(READY);
-        say("writes resumed after " + killMillis.get(killMillis.size() - 1) + " ms; node " + victim.id() + " is back");
+        say("writes resumed after " + killMillis.getLast() + " ms; node " + victim.id() + " is back");
     }
 
     private long awaitWrite(long since) throws InterruptedException {
@@ -232,7 +232,7 @@ public final class HistoryDemo {
     private static void sleepUntil(long nanos) throws InterruptedException {
         long left = nanos - System.nanoTime();
         if (left > 0) {
-            Thread.sleep(Duration.ofNanos(left).toMillis());
+            Thread.sleep(Duration.ofNanos(left));
         }
     }
 

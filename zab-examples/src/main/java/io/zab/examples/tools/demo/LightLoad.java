@@ -91,7 +91,7 @@ final class LightLoad {
                     return node.process();
                 }
             }
-            Thread.sleep(WRITE_PAUSE.toMillis());
+            Thread.sleep(WRITE_PAUSE);
         }
     }
 
@@ -101,7 +101,7 @@ final class LightLoad {
         long started = System.nanoTime();
         byte[] value = Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.UTF_8);
         for (int next = home; !put(servingNode(next), key, value); next = (next + 1) % nodes.size()) {
-            Thread.sleep(WRITE_PAUSE.toMillis());
+            Thread.sleep(WRITE_PAUSE);
         }
         traffic.record(System.nanoTime() - started);
     }
@@ -134,7 +134,7 @@ final class LightLoad {
             Thread.sleep(WORK_PER_MESSAGE_AND_NODE.toMillis() * present);
             requests.send(node.process(), "POST", QUEUE + "/ack/" + receipt);
         } else {
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(PAUSE);
         }
     }
 
@@ -159,7 +159,7 @@ final class LightLoad {
                 // The request is still queued.
             }
             while (!lock.isLost() && lock.remainingNanos() > 0) {
-                Thread.sleep(PAUSE.toMillis());
+                Thread.sleep(PAUSE);
             }
         } finally {
             lock.release();

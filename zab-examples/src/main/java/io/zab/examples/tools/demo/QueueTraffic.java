@@ -66,7 +66,7 @@ final class QueueTraffic {
     /** Consumes the rest, once the steps have stopped. Returns the accepted messages that did not arrive. */
     List<String> drain(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        NodeProcess node = nodes.get(0);
+        NodeProcess node = nodes.getFirst();
         while (!outstanding.isEmpty() && System.nanoTime() - deadline < 0) {
             if (!consume(node, 200) && isEmpty(node)) {
                 break;

@@ -108,7 +108,7 @@ final class RecipeDemo {
 
     private void releaseLock() throws InterruptedException {
         while (!lockClients.isEmpty()) {
-            clientIntervals.add(lockClients.get(0).release());
+            clientIntervals.add(lockClients.getFirst().release());
             lockClients.remove(0);
         }
     }

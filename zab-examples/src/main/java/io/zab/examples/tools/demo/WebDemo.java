@@ -119,7 +119,7 @@ public final class WebDemo {
             if (cancelled.getAsBoolean()) {
                 return;
             }
-            Thread.sleep(POLL.toMillis());
+            Thread.sleep(POLL);
         }
         // This finds the leader, or explains what went wrong.
         load.start(cluster.first(founders).awaitAllReady(READY).id());

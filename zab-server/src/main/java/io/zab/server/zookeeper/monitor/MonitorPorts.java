@@ -80,9 +80,7 @@ public record MonitorPorts(
     private List<Route> commandRoutes(ZkServer server, NodeRuntime runtime) {
         // Building one list at a time bounds their memory, and keeps probes from waiting behind them.
         ExecutorService lists = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "zookeeper-commands");
-            thread.setDaemon(true);
-            return thread;
+            return Thread.ofPlatform().daemon().name("zookeeper-commands").unstarted(task);
         });
         lists.execute(() -> {}); // Starts the thread, which a process at its limit could not do later.
         runtime.closeLast("the admin commands", Duration.ofMillis(10), lists::shutdownNow);
@@ -151,7 +149,7 @@ public record MonitorPorts(
             HttpServer http = HttpServer.at(new InetSocketAddress(at.getHostString(), at.getPort()));
             runtime.closeLast(key, Duration.ofMillis(400), http::close);
             RouteTable known = () -> routes;
-            String unknown = "; " + key + " serves only " + routes.get(0).path()
+            String unknown = "; " + key + " serves only " + routes.getFirst().path()
                     + ". For zab's commands, start the server with --http or ZAB_HTTP_ADDRESS, and use that port";
             http.serve(
                     known.or((request, threads) -> CompletableFuture.completedFuture(
@@ -159,7 +157,7 @@ public record MonitorPorts(
                     gate);
             LOG.info(
                     "serving {} at {} without a login, as {} asks",
-                    routes.get(0).path(),
+                    routes.getFirst().path(),
                     http.address(),
                     key);
             return Optional.of(http.address());

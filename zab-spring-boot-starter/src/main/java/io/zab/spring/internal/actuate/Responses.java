@@ -55,7 +55,7 @@ final class Responses {
         if (timeout == null) {
             return DEFAULT_TIMEOUT;
         }
-        if (timeout.compareTo(Duration.ZERO) <= 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+        if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout is " + timeout + ". Use more than 0s and at most 1h");
         }
         return timeout;

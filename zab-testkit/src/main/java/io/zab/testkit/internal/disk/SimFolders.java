@@ -23,7 +23,7 @@ public final class SimFolders {
         private Zxid lastCheckpoint = Zxid.NONE;
 
         public Commit last() {
-            return commits.get(commits.size() - 1);
+            return commits.getLast();
         }
 
         public void add(Commit commit) {
@@ -80,7 +80,7 @@ public final class SimFolders {
         folders.clear();
         source.folders.forEach((id, original) -> {
             Folder copy = new Folder();
-            copy.commits.set(0, asSynced ? original.commits.get(0) : original.last());
+            copy.commits.set(0, asSynced ? original.commits.getFirst() : original.last());
             copy.lastCheckpoint = original.lastCheckpoint;
             folders.put(id, copy);
         });

@@ -40,12 +40,12 @@ public final class ModelEpoch {
 
     /** Returns the epoch record. */
     public ModelBatch first() {
-        return batches.get(0);
+        return batches.getFirst();
     }
 
     /** Returns the last batch that the leader created. */
     public ModelBatch tip() {
-        return batches.get(batches.size() - 1);
+        return batches.getLast();
     }
 
     /** Returns the number of committed batches. The epoch is established once the first is committed. */

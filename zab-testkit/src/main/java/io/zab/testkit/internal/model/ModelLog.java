@@ -14,7 +14,7 @@ public final class ModelLog {
 
     /** Returns the last batch. */
     public ModelBatch tip() {
-        return path.get(path.size() - 1);
+        return path.getLast();
     }
 
     /** Returns the last zxid. */
@@ -32,13 +32,13 @@ public final class ModelLog {
     }
 
     ModelBatch removeTip() {
-        return path.remove(path.size() - 1);
+        return path.removeLast();
     }
 
     /** Replaces the log with the history that ends at {@code tip}. */
     void become(ModelBatch tip) {
         while (path.size() > tip.depth() + 1) {
-            path.remove(path.size() - 1);
+            path.removeLast();
         }
         while (path.size() <= tip.depth()) {
             path.add(tip);

@@ -116,14 +116,13 @@ public final class Campaign {
             Worker worker = new Worker();
             workers.add(worker);
             if (i > 0) {
-                Thread thread = new Thread(worker, "simulation-" + i);
-                thread.setDaemon(true);
-                thread.start();
+                Thread thread =
+                        Thread.ofPlatform().daemon().name("simulation-" + i).start(worker);
                 others.add(thread);
             }
         }
         try {
-            workers.get(0).run();
+            workers.getFirst().run();
             for (Thread thread : others) {
                 thread.join();
             }

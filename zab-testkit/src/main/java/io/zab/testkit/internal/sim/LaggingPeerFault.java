@@ -46,7 +46,7 @@ final class LaggingPeerFault {
         }
         new HealPhase(simulation, options, HealthyQuorum.all(options.peers), Randoms.of(options.seed, "freeze"))
                 .begin();
-        int away = peers.get(0);
+        int away = peers.getFirst();
         simulation.machines().killForEver(away, false);
         for (int i = 0; i < STEPS; i++) {
             if (!simulation.stepLiveness(until)) {

@@ -162,7 +162,7 @@ final class LastingLinkFault {
         int follower = followers.remove(random.nextInt(followers.size()));
         switch (scope) {
             case LEADER_TO_ONE_FOLLOWER -> impair(leader, follower);
-            case BETWEEN_TWO_FOLLOWERS -> impair(follower, followers.get(0));
+            case BETWEEN_TWO_FOLLOWERS -> impair(follower, followers.getFirst());
             case AROUND_THE_LEADER, FOLLOWS_THE_LEADERSHIP -> impairAround(leader);
             case AROUND_A_FOLLOWER -> impairAround(follower);
             case EVERYWHERE -> forEachLink(this::impair);

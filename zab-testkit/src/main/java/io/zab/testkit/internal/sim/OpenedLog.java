@@ -26,7 +26,7 @@ final class OpenedLog {
                 throw Violation.of("Recovery", "the log cannot be read after %s: %s", at, read);
             }
             all.addAll(batches.batches());
-            at = all.get(all.size() - 1).last();
+            at = all.getLast().last();
         }
         return all;
     }

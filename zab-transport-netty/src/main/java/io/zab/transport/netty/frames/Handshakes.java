@@ -27,9 +27,10 @@ final class Handshakes {
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(count, count, 50, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "zab-client-handshakes");
-                    thread.setDaemon(true);
-                    return thread;
+                    return Thread.ofPlatform()
+                            .daemon()
+                            .name("zab-client-handshakes")
+                            .unstarted(task);
                 });
         pool.allowCoreThreadTimeOut(true);
         return new Handshakes(task -> {

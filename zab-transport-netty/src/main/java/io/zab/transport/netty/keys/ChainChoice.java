@@ -89,7 +89,7 @@ final class ChainChoice {
         Set<X509Certificate> reached = new HashSet<>(leaves);
         while (!paths.isEmpty()) {
             List<X509Certificate> path = paths.remove();
-            X509Certificate last = path.get(path.size() - 1);
+            X509Certificate last = path.getLast();
             if (trusted.contains(last) || trusted.stream().anyMatch(authority -> isSignedBy(last, authority))) {
                 return path;
             }
@@ -115,7 +115,7 @@ final class ChainChoice {
             List<X509Certificate> candidates,
             BiPredicate<X509Certificate, X509Certificate> isIssuedBy) {
         List<X509Certificate> chain = new ArrayList<>(path);
-        for (int i = 0; i < chain.size() && !Certificates.isSelfIssued(path.get(0)); i++) {
+        for (int i = 0; i < chain.size() && !Certificates.isSelfIssued(path.getFirst()); i++) {
             for (X509Certificate candidate : candidates) {
                 if (chain.size() < LENGTH_MAX
                         && !chain.contains(candidate)

@@ -46,11 +46,11 @@ final class KeyStores {
                 throw file.error("holds " + aliases.size() + " private keys. Give a store with only this node's key and"
                         + " certificate chain, and check the order of the paths");
             }
-            Certificate[] chain = store.getCertificateChain(aliases.get(0));
+            Certificate[] chain = store.getCertificateChain(aliases.getFirst());
             if (chain == null) {
                 throw file.error("holds a private key without a certificate. Export the two together");
             }
-            PrivateKey key = (PrivateKey) store.getKey(aliases.get(0), password);
+            PrivateKey key = (PrivateKey) store.getKey(aliases.getFirst(), password);
             List<X509Certificate> certificates = Certificates.x509(Arrays.asList(chain));
             ChainChoice choice = new ChainChoice(certificates, List.of(), Instant.now());
             return OwnCertificate.match(new KeyPairCheck(), key, file, certificates, file, choice::forAuthorities);

@@ -55,7 +55,7 @@ final class OwnCertificate extends X509ExtendedKeyManager {
         }
         throw keyFile.error("holds a private key that matches no certificate in "
                 + (keyFile == certificateFile ? "it" : certificateFile) + "; the first one is for "
-                + Certificates.subject(certificates.get(0)) + ". Use the key and certificate that belong together");
+                + Certificates.subject(certificates.getFirst()) + ". Use the key and certificate that belong together");
     }
 
     List<X509Certificate> chain() {
@@ -63,7 +63,7 @@ final class OwnCertificate extends X509ExtendedKeyManager {
     }
 
     X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     private @Nullable String alias(String... keyTypes) {

@@ -24,7 +24,7 @@ public record PeerChain(List<X509Certificate> certificates, Instant verified) {
     }
 
     public X509Certificate leaf() {
-        return certificates.get(0);
+        return certificates.getFirst();
     }
 
     /**

@@ -86,12 +86,12 @@ public final class PeerTrust extends X509ExtendedTrustManager {
 
     /** Returns whether this would have trusted {@code chain} at the time of an earlier handshake. */
     public boolean wouldHaveTrusted(List<X509Certificate> chain, Instant handshake) {
-        if (authorities == null || trusted.contains(chain.get(0))) {
-            return trusted.contains(chain.get(0));
+        if (authorities == null || trusted.contains(chain.getFirst())) {
+            return trusted.contains(chain.getFirst());
         }
         try {
             X509CertSelector target = new X509CertSelector();
-            target.setCertificate(chain.get(0));
+            target.setCertificate(chain.getFirst());
             PKIXBuilderParameters parameters = new PKIXBuilderParameters(
                     trusted.stream().map(it -> new TrustAnchor(it, null)).collect(Collectors.toSet()), target);
             parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));

@@ -86,7 +86,7 @@ public final class PemFiles {
         if (keys.size() > 1) {
             throw file.error("holds " + keys.size() + " private keys. Keep only the one that this node should use");
         }
-        Block block = keys.get(0);
+        Block block = keys.getFirst();
         if (block.label.startsWith("ENCRYPTED") || block.body.contains("Proc-Type:")) {
             throw encrypted(file, "");
         }

@@ -85,9 +85,7 @@ public final class NameLookup {
     }
 
     private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "zab-network-names");
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().daemon().name("zab-network-names").unstarted(task);
     }
 
     /** Stops the threads. A thread that is blocked in the system resolver exits when its lookup returns. */

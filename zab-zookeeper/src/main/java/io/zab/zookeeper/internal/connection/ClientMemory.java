@@ -79,7 +79,7 @@ final class ClientMemory {
     /** Returns how many unsent bytes a connection may have before its requests wait. */
     int share() {
         long each = bufferSpace() / 8 / Math.max(1, server.connections().size());
-        return (int) Math.max(SMALL_BYTES, Math.min(SHARE_BYTES_MAX, each));
+        return Math.clamp(each, SMALL_BYTES, SHARE_BYTES_MAX);
     }
 
     /**

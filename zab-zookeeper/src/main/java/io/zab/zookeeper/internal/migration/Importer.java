@@ -53,8 +53,7 @@ public final class Importer {
     }
 
     public void start(Runnable onImported) {
-        Thread started = new Thread(() -> run(onImported), threadName);
-        started.setDaemon(true);
+        Thread started = Thread.ofPlatform().daemon().name(threadName).unstarted(() -> run(onImported));
         thread = started;
         started.start();
     }

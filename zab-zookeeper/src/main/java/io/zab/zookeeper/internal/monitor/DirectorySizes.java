@@ -33,8 +33,7 @@ final class DirectorySizes {
     }
 
     private void measureInBackground() {
-        measuring = new Thread(() -> last = measure(), "zab-zookeeper-dirs");
-        measuring.setDaemon(true);
+        measuring = Thread.ofPlatform().daemon().name("zab-zookeeper-dirs").unstarted(() -> last = measure());
         measuring.start();
         try {
             measuring.join(WAIT_MILLIS);

@@ -84,7 +84,7 @@ public final class Reports {
     public static Optional<String> primaryName(String name) {
         return COMMANDS.stream()
                 .filter(names -> names.contains(name))
-                .map(names -> names.get(0))
+                .map(names -> names.getFirst())
                 .findFirst();
     }
 
