@@ -91,7 +91,7 @@ public final class MountTable {
         layoutFiles = files;
     }
 
-    /** Sets the task that runs before {@link #restoreStored} throws. */
+    /** Sets the task that runs before {@link #restoreStored} throws, if no earlier command has been applied. */
     public void onFailedRestore(Runnable task) {
         onFailedRestore = task;
     }
@@ -431,10 +431,11 @@ public final class MountTable {
             throws IOException {
         OldLayoutFiles files = layoutFiles;
         layoutsInFile = mount -> files == null ? StoredLayouts.NONE : files.load(zxid, again, mount);
+        Runnable onFailure = applied.isEmpty() ? onFailedRestore : () -> {};
         try {
             restore(format, in, again);
         } catch (IOException | RuntimeException e) {
-            onFailedRestore.run();
+            onFailure.run();
             throw e;
         } finally {
             layoutsInFile = _ -> StoredLayouts.NONE;
