@@ -19,13 +19,22 @@ import org.jspecify.annotations.Nullable;
 public final class LogRelay {
     static final int LINES_MAX = 16_384;
 
+    /** For how many checks the writer may wait in one line. Checks are counted instead of time, so a pause of the process ends no wait. */
+    enum Patience {
+        SHORT(5),
+        /** Outlasts an appender that is only slow. */
+        LONG(200);
+
+        private final int checks;
+
+        Patience(int checks) {
+            this.checks = checks;
+        }
+    }
+
     private static final String THREAD_NAME = "zab-logger";
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** Checks are counted instead of time, so a pause of the process does not end a wait. */
-    private static final int BLOCKED_CHECKS_MAX = 5;
-
     private static final long VIRTUAL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private record Line(Runnable write, String threadName, CountDownLatch written) {}
 
@@ -44,7 +53,9 @@ public final class LogRelay {
             .inheritInheritableThreadLocals(false)
             .unstarted(this::writeLines);
     private volatile @Nullable Line writing;
-    private volatile boolean stuck;
+    /** The most checks for which one line has blocked the writer since it last caught up. */
+    private final AtomicInteger blockedChecks = new AtomicInteger();
+
     private volatile boolean ending;
 
     private LogRelay() {}
@@ -62,25 +73,35 @@ public final class LogRelay {
         });
     }
 
-    /** The last user waits up to a second for the remaining lines. */
+    /** The last user waits for the remaining lines, unless one of them takes about a second. */
     public static void release() {
         LogRelay last =
                 Pinned.findLocked(LogRelay.class, () -> USERS.decrementAndGet() == 0 ? CURRENT.getAndSet(null) : null);
         if (last != null) {
             last.ending = true;
             LockSupport.unpark(last.writer);
-            Waiting.forEnd(last.writer, System.nanoTime() + END_NANOS);
+            last.awaitEnd();
         }
     }
 
-    static void write(Runnable line) {
+    private void awaitEnd() {
+        int left = unwritten.get();
+        int checks = 0;
+        while (checks < Patience.LONG.checks && !Waiting.forEnd(writer, System.nanoTime() + CHECK_NANOS)) {
+            int before = left;
+            left = unwritten.get();
+            checks = left < before ? 0 : checks + 1;
+        }
+    }
+
+    static void write(Runnable line, Patience patience) {
         LogRelay relay = CURRENT.get();
-        if (relay == null || relay.writer.equals(Thread.currentThread()) || !relay.tryWrite(line)) {
+        if (relay == null || relay.writer.equals(Thread.currentThread()) || !relay.tryWrite(line, patience)) {
             line.run();
         }
     }
 
-    private boolean tryWrite(Runnable write) {
+    private boolean tryWrite(Runnable write, Patience patience) {
         Line line = new Line(write, Thread.currentThread().getName(), new CountDownLatch(1));
         int ahead = unwritten.getAndIncrement();
         if (ahead < 0) {
@@ -93,25 +114,23 @@ public final class LogRelay {
             throw e;
         }
         LockSupport.unpark(writer);
-        await(line, /* mayLeave= */ ahead < LINES_MAX);
+        await(line, patience, /* mayLeave= */ ahead < LINES_MAX);
         return true;
     }
 
-    private void await(Line line, boolean mayLeave) {
+    private void await(Line line, Patience patience, boolean mayLeave) {
         Line blockedOn = null;
         int checks = 0;
         // A pinned caller must give its carrier back in the end, because the appender's lock may need it.
         boolean virtual = Thread.currentThread().isVirtual();
         long until = System.nanoTime() + VIRTUAL_WAIT_NANOS;
-        while (!(stuck && (mayLeave || (virtual && System.nanoTime() - until >= 0)))
+        while (!(blockedChecks.get() >= patience.checks && (mayLeave || (virtual && System.nanoTime() - until >= 0)))
                 && !Waiting.uninterruptibly(
                         System.nanoTime() + CHECK_NANOS, left -> line.written.await(left, TimeUnit.NANOSECONDS))) {
             Line now = writer.getState() == Thread.State.RUNNABLE ? null : writing;
             checks = now != null && now.equals(blockedOn) ? checks + 1 : 0;
             blockedOn = now;
-            if (checks == BLOCKED_CHECKS_MAX) {
-                stuck = true;
-            }
+            blockedChecks.accumulateAndGet(checks, Math::max);
         }
     }
 
@@ -121,7 +140,7 @@ public final class LogRelay {
             if (line != null) {
                 writeAs(line);
             } else {
-                stuck = false;
+                blockedChecks.set(0);
                 Thread.interrupted(); // An appender may have set it.
                 LockSupport.park(this);
             }

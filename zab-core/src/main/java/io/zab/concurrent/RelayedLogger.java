@@ -16,20 +16,27 @@ import org.slf4j.helpers.MessageFormatter;
 @SuppressWarnings("serial") // A logger is serialized as its name.
 public final class RelayedLogger extends LegacyAbstractLogger {
     private final transient Logger target;
+    private final transient LogRelay.Patience patience;
 
-    private RelayedLogger(Logger target) {
+    private RelayedLogger(Logger target, LogRelay.Patience patience) {
+        this.patience = patience;
         this.target = target;
         this.name = target.getName();
     }
 
     /** Like {@link LoggerFactory#getLogger(String)}. */
     public static Logger of(String name) {
-        return new RelayedLogger(LoggerFactory.getLogger(name));
+        return new RelayedLogger(LoggerFactory.getLogger(name), LogRelay.Patience.SHORT);
     }
 
     /** Like {@link LoggerFactory#getLogger(Class)}. */
     public static Logger of(Class<?> type) {
         return of(type.getName());
+    }
+
+    /** Like {@link #of(String)}, but a slow appender delays the caller, so that no lines pile up that an exit would lose. */
+    public static Logger forAudit(String name) {
+        return new RelayedLogger(LoggerFactory.getLogger(name), LogRelay.Patience.LONG);
     }
 
     @Override
@@ -46,7 +53,7 @@ public final class RelayedLogger extends LegacyAbstractLogger {
         Object[] values = Stream.concat(texts, Stream.ofNullable(cause)).toArray();
         Map<String, String> context = MDC.getCopyOfContextMap();
         Thread caller = Thread.currentThread();
-        LogRelay.write(() -> {
+        Runnable line = () -> {
             if (!caller.equals(Thread.currentThread())) {
                 MDC.setContextMap(context == null ? Map.of() : context);
             }
@@ -57,7 +64,8 @@ public final class RelayedLogger extends LegacyAbstractLogger {
                 case DEBUG -> target.debug(pattern, values);
                 case TRACE -> target.trace(pattern, values);
             }
-        });
+        };
+        LogRelay.write(line, patience);
     }
 
     @Override

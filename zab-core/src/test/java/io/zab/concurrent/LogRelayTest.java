@@ -1,6 +1,7 @@
 package io.zab.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -9,6 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +29,9 @@ class LogRelayTest {
     private final ReentrantLock appenderLock = new ReentrantLock();
     private final BlockingQueue<ILoggingEvent> written = new LinkedBlockingQueue<>();
 
+    /** How long the appender waits for each line, as one that sends it to a server does. */
+    private volatile long lineMillis;
+
     @BeforeEach
     void start() {
         var appender = new UnsynchronizedAppenderBase<ILoggingEvent>() {
@@ -33,6 +39,10 @@ class LogRelayTest {
             protected void append(ILoggingEvent event) {
                 appenderLock.lock();
                 try {
+                    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lineMillis);
+                    while (until - System.nanoTime() > 0) {
+                        LockSupport.parkNanos(until - System.nanoTime());
+                    }
                     event.prepareForDeferredProcessing();
                     written.add(event);
                 } finally {
@@ -67,6 +77,47 @@ class LogRelayTest {
         assertThat(event.getThrowableProxy().getMessage()).isEqualTo("cause");
         assertThat(event.getThreadName()).isEqualTo(Thread.currentThread().getName());
         assertThat(event.getMDCPropertyMap()).containsEntry("order", "7");
+    }
+
+    @Test
+    void lastUserWaitsForASlowAppender() {
+        assumeTrue(
+                Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().endsWith("protocol")),
+                "another test's node still uses the relay");
+        lineMillis = 100;
+        for (int i = 0; i < 20; i++) {
+            log.info("line {}", i);
+        }
+
+        LogRelay.release();
+        int atTheEnd = written.size();
+        LogRelay.retain();
+
+        assertThat(atTheEnd).isEqualTo(20);
+    }
+
+    @Test
+    void auditLineWaitsForASlowAppenderThatOtherCallersHaveLeft() {
+        lineMillis = 100;
+        log.info("ordinary");
+
+        RelayedLogger.forAudit(target.getName()).info("audited");
+
+        assertThat(written).extracting(ILoggingEvent::getMessage).containsExactly("ordinary", "audited");
+    }
+
+    @Test
+    void auditLineLeavesAStuckAppender() throws InterruptedException {
+        appenderLock.lock();
+        try {
+            RelayedLogger.forAudit(target.getName()).info("audited");
+            assertThat(written).isEmpty();
+        } finally {
+            appenderLock.unlock();
+        }
+
+        assertThat(written.take().getMessage()).isEqualTo("audited");
     }
 
     @Test

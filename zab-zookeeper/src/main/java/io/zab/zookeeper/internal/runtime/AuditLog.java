@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * the write of a client that has disconnected, and a slow appender delays writes instead of losing lines.
  */
 final class AuditLog {
-    private static final Logger LOG = RelayedLogger.of("io.zab.audit.zookeeper");
+    private static final Logger LOG = RelayedLogger.forAudit("io.zab.audit.zookeeper");
     /** Indexed by the flags of a create. */
     private static final List<String> NODE_TYPES = List.of(
             "persistent",
