@@ -46,7 +46,7 @@ class DocumentsTest {
             Pattern.compile("\"(?:\\\\.|[^\"\\\\\\n])*+\"|//.*|/\\*(?s:.*?)\\*/");
 
     /** A rule such as B9, or a sub-rule such as B9.3. */
-    private static final String RULE_ID = "[ABCDEGLMORS][1-9]\\d?(?:\\.\\d+)?";
+    private static final String RULE_ID = "[ABCDEGLMORST][1-9]\\d?(?:\\.\\d+)?";
 
     private static final Pattern RULE = Pattern.compile("\\b" + RULE_ID + "\\b");
     private static final Pattern RULE_CITED =

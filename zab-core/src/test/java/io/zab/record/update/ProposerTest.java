@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.codec.RecordSchema;
+import io.zab.record.state.Part;
+import io.zab.record.state.Patch;
+import io.zab.record.state.PatchFormat;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Verdict;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,7 +28,10 @@ class ProposerTest {
 
     private final Deque<Update<Names>> arrivals = new ArrayDeque<>();
     private final List<Attempt<Names>> proposed = new ArrayList<>();
+    private final List<Object> barriers = new ArrayList<>();
+    private final List<Update<Names>> answered = new ArrayList<>();
     private final Proposer<Names> proposer = new Proposer<>(RecordSchema.of(Names.class), new Node(), 1, 100);
+    private RecordState head = RecordState.EMPTY;
 
     @Test
     void updateDoesNotRunAgainAfterALaterOneOfItsCommandThatMayHaveWon() {
@@ -30,7 +39,7 @@ class ProposerTest {
         Call add = new Call(names -> names.all().add("a"));
         Call last = new Call(names -> names.all().remove("b"));
         proposer.onUnknown(send(remove, add, last), UNKNOWN);
-        proposer.advance(RecordState.EMPTY);
+        advance();
 
         assertThat(remove.failure).isInstanceOf(NotAppliedException.class);
         assertThat(add.failure).isSameAs(UNKNOWN);
@@ -44,7 +53,7 @@ class ProposerTest {
         Attempt<Names> second = send(new Call(names -> names.all().add("a")));
         proposer.onUnknown(first, UNKNOWN);
         proposer.onWon(second, 1);
-        proposer.advance(RecordState.EMPTY);
+        advance();
 
         assertThat(remove.failure).isInstanceOf(NotAppliedException.class);
         assertThat(remove.runs).isOne();
@@ -56,20 +65,82 @@ class ProposerTest {
         proposer.onLost(send(new Call(names -> names.all().add("a"))), 1);
         Attempt<Names> again = send();
         Call slow = new Call(names -> names.all().add("b"));
-        arrivals.add(slow);
 
-        proposer.advance(RecordState.EMPTY);
+        advance(slow);
         assertThat(slow.runs).isZero();
 
         proposer.onWon(again, 1);
-        proposer.advance(RecordState.EMPTY);
+        advance();
         assertThat(slow.runs).isOne();
     }
 
-    private Attempt<Names> send(Call... calls) {
+    @Test
+    void commandThatHasWonUnreportedHidesNoLaterWrite() throws IOException {
+        apply(send(new Call(names -> names.all().add("a"))));
+        clearOnAnotherNode();
+        List<Boolean> seen = new ArrayList<>();
+
+        send(new Call(names -> seen.add(names.all().contains("a"))));
+
+        assertThat(seen).containsExactly(false);
+    }
+
+    @Test
+    void nothingBuildsOnACommandWhosePredecessorHasAnUnknownOutcome() {
+        Attempt<Names> first = send(new Call(names -> names.all().add("a")));
+        send(new Call(names -> names.all().add("b")));
+        proposer.onUnknown(first, UNKNOWN);
+        Call next = new Call(names -> names.all().remove("a"));
+
+        advance(next);
+
+        assertThat(next.runs).isZero();
+    }
+
+    @Test
+    void readBeforeAClearInTheSameCommandIsValidated() throws IOException {
+        Attempt<Names> first = send(new Call(names -> names.all().add("a")));
+        apply(first);
+        proposer.onWon(first, 1);
+        Attempt<Names> both = send(
+                new Call(names -> assertThat(names.all().contains("a")).isTrue()),
+                new Call(names -> names.all().clear()));
+        clearOnAnotherNode();
+
+        assertThat(apply(both)).isEqualTo(Verdict.STALE);
+    }
+
+    @Test
+    void barrierAnswersOnlyTheUpdatesThatPrecededIt() {
+        Call earlier = new Call(names -> names.all().remove("a"));
+        advance(earlier);
+        advance(new Call(names -> names.all().remove("a")));
+
+        proposer.onBarrier(barriers.removeFirst(), head, null);
+
+        assertThat(answered).containsExactly(earlier);
+    }
+
+    private void advance(Call... calls) {
         arrivals.addAll(List.of(calls));
-        proposer.advance(RecordState.EMPTY);
+        proposer.advance(head);
+    }
+
+    private Attempt<Names> send(Call... calls) {
+        advance(calls);
         return proposed.removeLast();
+    }
+
+    private Verdict apply(Attempt<Names> attempt) throws IOException {
+        RecordState.Applied applied = head.apply(PatchFormat.decode(ByteBuffer.wrap(attempt.command())), 1, 0);
+        head = applied.state();
+        return applied.verdict();
+    }
+
+    private void clearOnAnotherNode() {
+        List<Part> clear = List.of(new Part(0, false, true, List.of()));
+        head = head.apply(new Patch(1, false, head.revision(), 250, clear), 2, 0)
+                .state();
     }
 
     private static final class Call implements Update<Names> {
@@ -136,10 +207,14 @@ class ProposerTest {
         }
 
         @Override
-        public void readBarrier(Object token, long deadlineNanos) {}
+        public void readBarrier(Object token, long deadlineNanos) {
+            barriers.add(token);
+        }
 
         @Override
-        public void answer(List<Run<Names>> runs) {}
+        public void answer(List<Run<Names>> runs) {
+            runs.forEach(run -> answered.add(run.update()));
+        }
 
         @Override
         public void fail(List<Update<Names>> updates, Throwable failure) {

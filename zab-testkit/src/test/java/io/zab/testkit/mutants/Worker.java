@@ -1,5 +1,6 @@
 package io.zab.testkit.mutants;
 
+import io.zab.testkit.internal.run.WorkloadCampaign;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -72,7 +73,9 @@ public final class Worker {
             case "test" -> OUT.println("\n" + new NamedTests(words[1]).run());
             case "simulate" -> {
                 Constructor<?> constructor = Class.forName(words[1]).getDeclaredConstructor(PrintStream.class);
-                Method run = constructor.getDeclaringClass().getDeclaredMethod("run", String[].class);
+                Class<?> simulator = constructor.getDeclaringClass();
+                Method run = (WorkloadCampaign.class.isAssignableFrom(simulator) ? WorkloadCampaign.class : simulator)
+                        .getDeclaredMethod("run", String[].class);
                 constructor.setAccessible(true);
                 run.setAccessible(true);
                 run.invoke(constructor.newInstance(OUT), (Object) Arrays.copyOfRange(words, 2, words.length));

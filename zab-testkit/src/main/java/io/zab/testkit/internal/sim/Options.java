@@ -53,7 +53,7 @@ public final class Options {
     final int steps;
     final PeerSettings.Timings timings;
     final boolean defaultTimeouts;
-    final PeerSettings.Limits limits;
+    PeerSettings.Limits limits;
     final long tickNanos;
     final long hopNanos;
     final long netNanos;
@@ -394,6 +394,25 @@ public final class Options {
             int drawn = faultWeights[fault.ordinal()];
             faultWeights[fault.ordinal()] = chosen.contains(fault) ? Math.max(drawn, 10) : 0;
         }
+    }
+
+    /**
+     * Widens the followers' window and lengthens the epochs, because those of a seed can keep a distant peer from ever catching
+     * up. Call it before the options are used.
+     */
+    public Options forDistantPeers() {
+        limits = new PeerSettings.Limits(
+                limits.batchBytesMax(),
+                limits.historyCacheBytes(),
+                1 << 16,
+                limits.applyWindowBytes(),
+                limits.undurableTailBytes(),
+                limits.uncommittedBytes(),
+                limits.forwardCreditBytes(),
+                limits.snapshotChunkBytes(),
+                limits.batchRecordsMax(),
+                1_000_000);
+        return this;
     }
 
     /** Adds databases to this run. Call it before the options are used. */

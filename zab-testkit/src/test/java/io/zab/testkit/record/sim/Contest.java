@@ -57,7 +57,7 @@ final class Contest {
 
     void start() {
         run.after(
-                3 * SECOND,
+                SECOND,
                 () -> await(
                         "the end of the earlier updates",
                         () -> run.runningNodes().stream().allMatch(node -> node.open.isEmpty())
@@ -187,6 +187,6 @@ final class Contest {
         if (underdog.id() <= run.control.peers()) {
             run.control.shapeLinks(underdog.id(), 0, Integer.MAX_VALUE);
         }
-        run.after(SECOND, () -> over = true);
+        run.after(2 * DISTANCE_NANOS, () -> over = true);
     }
 }

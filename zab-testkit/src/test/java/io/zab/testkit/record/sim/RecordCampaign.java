@@ -34,6 +34,6 @@ public final class RecordCampaign extends WorkloadCampaign<Activity> {
         Options options = seed % 5 == 0
                 ? Options.withMembership(seed, peers, plan.steps(), load, setup)
                 : new Options(seed, peers, plan.steps(), load, setup);
-        return new Prepared<>(options, run, run.counts);
+        return new Prepared<>(options.forDistantPeers(), run, run.counts);
     }
 }

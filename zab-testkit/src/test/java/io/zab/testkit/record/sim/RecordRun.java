@@ -28,17 +28,20 @@ final class RecordRun implements Workload {
     static final long MILLISECOND = 1_000_000;
     static final long SECOND = 1000 * MILLISECOND;
 
-    /** The faults last for at least so many calls. */
-    private static final int CALLS = 500;
+    /** The faults last for at least so many calls on ready nodes. */
+    private static final int CALLS = 600;
 
     private static final int OPEN_MAX = 40;
-    private static final long DEADLINE_NANOS_MAX = 8 * SECOND;
+
+    /** No run lasts this long, so a lost wake-up does not end as a passed deadline. */
+    private static final long PATIENT_NANOS = 1000 * SECOND;
 
     final SplittableRandom random;
     final SerialModel model = new SerialModel(this);
     final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
     final int payloadBytesMax;
     final int cancelsOneIn;
+    final int failsOneIn;
     RunControl control;
 
     /** The queue after the latest command. */
@@ -60,6 +63,9 @@ final class RecordRun implements Workload {
     /** Whether commands have the simulator's wall clocks, of which one runs backwards, until the faults end. */
     private final boolean wrongClocks;
 
+    /** The latency that some nodes get during the faults, so that they have long chains and stale states; or 0. */
+    private final long distanceNanos;
+
     private int calls;
     private boolean faulty = true;
     private Contest contest;
@@ -68,11 +74,13 @@ final class RecordRun implements Workload {
         random = Randoms.of(seed, "record");
         programs = new Programs(random.split());
         payloadBytesMax = new int[] {128, 256, 1024}[random.nextInt(3)];
-        cancelsOneIn = 10 << random.nextInt(6);
-        paceNanos = MILLISECOND << random.nextInt(1, 8);
+        cancelsOneIn = 20 << random.nextInt(6);
+        failsOneIn = 10 << random.nextInt(4);
+        paceNanos = MILLISECOND << random.nextInt(1, 5);
         burstMax = 1 << random.nextInt(4);
         activatesAtCall = random.nextInt(CALLS);
         wrongClocks = oneIn(4);
+        distanceNanos = oneIn(2) ? 0 : random.nextLong(40 * MILLISECOND);
     }
 
     @Override
@@ -84,10 +92,13 @@ final class RecordRun implements Workload {
 
     /** Faults come so fast that few commands would be applied unless they pause. */
     private void suspendFaultsLater() {
-        after(random.nextLong(SECOND / 2), () -> {
+        after(random.nextLong(SECOND / 3), () -> {
             long nanos = random.nextLong(SECOND);
             if (faulty) {
                 control.suspendFaults(nanos);
+                if (distanceNanos > 0) {
+                    control.shapeLinks(random.nextInt(control.peers()) + 1, distanceNanos, Integer.MAX_VALUE);
+                }
                 after(nanos, this::suspendFaultsLater);
             }
         });
@@ -114,12 +125,13 @@ final class RecordRun implements Workload {
     }
 
     private void call(SimNode node) {
-        if (node.isReady() || oneIn(4)) {
-            calls++;
+        boolean ready = node.isReady();
+        if (ready || oneIn(20)) {
+            calls += ready ? 1 : 0;
             node.submit(
                     programs.next(),
-                    random.nextLong(oneIn(40) ? 100 * MILLISECOND : MILLISECOND / 10),
-                    random.nextLong(1, DEADLINE_NANOS_MAX >> (oneIn(6) ? random.nextInt(4, 10) : 0)));
+                    random.nextLong(oneIn(100) ? 100 * MILLISECOND : MILLISECOND / 10),
+                    oneIn(4) ? random.nextLong(1, 4 * SECOND >> random.nextInt(10)) : PATIENT_NANOS);
         }
     }
 
@@ -136,7 +148,7 @@ final class RecordRun implements Workload {
 
     @Override
     public boolean needsMoreTime() {
-        return calls < CALLS && control.now() < 20 * SECOND;
+        return calls < CALLS && control.now() < 8 * SECOND;
     }
 
     @Override

@@ -112,9 +112,14 @@ final class SerialModel {
         };
     }
 
-    /** Called before a caller learns the outcome of this run. */
-    void onAnswer(Run<Store> each) {
+    /** Called before a caller learns the outcome of this run, on a node that has applied {@code head}. */
+    void onAnswer(Run<Store> each, RecordState head) {
         SimUpdate update = (SimUpdate) each.update();
+        run.check(
+                head.revision() >= update.earliestRevision,
+                "RealTimeOrder",
+                "%s is answered without a command that preceded its call",
+                update);
         run.check(update.applied == each.writes(), "AppliedOnce", "%s is answered by the wrong run", update);
         Result result = resultOf(each);
         Position position = won.get(each);

@@ -49,6 +49,8 @@ final class SimNode implements ProcessClient, Driver<Store> {
     private final Deque<SimUpdate> arrivals = new ArrayDeque<>();
     private final Deque<Runnable> reports = new ArrayDeque<>();
 
+    private final List<Runnable> verdicts = new ArrayList<>();
+
     /** What the current step sends once its functions have taken their time. */
     private final List<Runnable> outbox = new ArrayList<>();
 
@@ -210,31 +212,48 @@ final class SimNode implements ProcessClient, Driver<Store> {
                 id(),
                 "propose " + patch.id() + " with "
                         + attempt.runs().stream().map(Run::update).toList());
-        outbox.add(() -> {
-            long start = host.clock();
-            if (isOverloaded()) {
-                onFailure(attempt, true);
-                return;
-            }
-            host.propose(
-                    command,
-                    Math.max(0, attempt.deadlineNanos() - start),
-                    () -> onVerdict(attempt, host.clock() - start),
-                    outcome -> onFailure(attempt, outcome instanceof NotApplied));
-        });
+        outbox.add(() -> send(attempt));
     }
 
-    private boolean isOverloaded() {
-        return run.isFaulty() && run.oneIn(40);
-    }
-
-    private void onVerdict(Attempt<Store> attempt, long tookNanos) {
-        if (run.isFaulty() && run.oneIn(25)) {
-            // Few runs catch up by a snapshot with commands in flight, which hides their verdicts.
+    /** Few commands would otherwise meet a full node, outlast their deadline or be covered by a snapshot. */
+    private void send(Attempt<Store> attempt) {
+        long start = host.clock();
+        long waitNanos = Math.max(0, attempt.deadlineNanos() - start);
+        if (failsOnce()) {
+            onFailure(attempt, true);
+        } else if (failsOnce()) {
             run.count(Activity.LOST_RESULTS);
-            onFailure(attempt, false);
-            return;
-        } else if (lastVerdict != Verdict.WON) {
+            host.propose(attempt.command(), waitNanos, () -> {}, _ -> {});
+            host.after(run.random.nextLong(POLL_NANOS >> run.random.nextInt(6)), () -> onFailure(attempt, false));
+        } else {
+            host.propose(
+                    attempt.command(),
+                    waitNanos,
+                    () -> {
+                        Verdict verdict = lastVerdict;
+                        complete(() -> onVerdict(attempt, verdict, host.clock() - start));
+                    },
+                    outcome -> onFailure(attempt, outcome instanceof NotApplied));
+        }
+    }
+
+    private boolean failsOnce() {
+        return run.isFaulty() && run.oneIn(run.failsOneIn);
+    }
+
+    /** The state can be ahead of the verdicts, which keep their order. */
+    private void complete(Runnable verdict) {
+        verdicts.add(verdict);
+        if (verdicts.size() == 1) {
+            host.after(run.isFaulty() && run.oneIn(4) ? run.random.nextLong(5 * POLL_NANOS) : 0, () -> {
+                verdicts.forEach(Runnable::run);
+                verdicts.clear();
+            });
+        }
+    }
+
+    private void onVerdict(Attempt<Store> attempt, Verdict verdict, long tookNanos) {
+        if (verdict != Verdict.WON) {
             report(() -> proposer.onLost(attempt, tookNanos));
             return;
         }
@@ -254,7 +273,7 @@ final class SimNode implements ProcessClient, Driver<Store> {
     public void readBarrier(Object token, long deadlineNanos) {
         outbox.add(() -> {
             Runnable failed = () -> report(() -> proposer.onBarrier(token, head, REFUSED));
-            if (isOverloaded()) {
+            if (failsOnce()) {
                 failed.run();
                 return;
             }
@@ -276,7 +295,7 @@ final class SimNode implements ProcessClient, Driver<Store> {
                 case Outcome.Returned _ -> {}
             }
             if (update.end == null && !(each.outcome() instanceof Outcome.Parked)) {
-                run.model.onAnswer(each);
+                run.model.onAnswer(each, head);
                 end(update, End.ANSWERED);
             }
         }
