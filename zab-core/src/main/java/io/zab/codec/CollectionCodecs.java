@@ -311,7 +311,7 @@ final class CollectionCodecs {
         return Math.min(size, FIRST_CAPACITY) * 4 / 3 + 1;
     }
 
-    private static <T> T present(@Nullable T element, String collection) throws IOException {
+    static <T> T present(@Nullable T element, String collection) throws IOException {
         if (element == null) {
             throw new IOException("a " + collection + " contains null, which cannot be encoded");
         }
@@ -324,7 +324,7 @@ final class CollectionCodecs {
         }
     }
 
-    private static <T> int highestSince(Collection<T> values, Codec<T> codec) {
+    static <T> int highestSince(Collection<T> values, Codec<T> codec) {
         int highest = 1;
         for (T value : values) {
             highest = Math.max(highest, codec.since(value));

@@ -114,7 +114,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
             if (stored != null) {
                 return stored;
             }
-            return codec instanceof ModifiableCodec ? ModifiableCodec.copyOf(empty) : empty;
+            return codec instanceof ValueCollections.Kind kind ? ValueCollections.emptyOf(kind, empty) : empty;
         }
 
         @Override

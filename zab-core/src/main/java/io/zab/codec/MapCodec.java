@@ -19,11 +19,13 @@ public final class MapCodec {
 
     private static final byte[] NO_BYTES = {};
     private static final Set<String> MUTABLE_KINDS = Set.of("List", "Set", "Map", "byte[]");
+    private static final Set<String> ORDERED_KINDS = Set.of("Set", "Map");
 
     /** Bounds the heap that the encoding of an oversized key takes. */
     private static final int KEY_BYTES_MAX = 64 << 20;
 
-    private record Values(Codec<Object> unmodifiable, Codec<Object> modifiable, boolean mutable) {}
+    /** @param ordered whether a value can contain a set or map, whose order is stored */
+    private record Values(Codec<Object> unmodifiable, Codec<Object> modifiable, boolean mutable, boolean ordered) {}
 
     private final String name;
     private final int since;
@@ -48,14 +50,18 @@ public final class MapCodec {
     }
 
     private static Values valuesOf(Type type, String where) {
-        Codec<Object> plain = RecordCodec.ofComponent(type, where, Dialect.PLAIN);
-        return isMutable(LayoutNode.describe(type))
-                ? new Values(plain, RecordCodec.ofComponent(type, where, Dialect.MODIFIABLE), true)
-                : new Values(plain, plain, false);
+        Codec<Object> unmodifiable = RecordCodec.ofComponent(type, where, Dialect.VALUE);
+        LayoutNode layout = LayoutNode.describe(type);
+        boolean mutable = contains(layout, MUTABLE_KINDS);
+        return new Values(
+                unmodifiable,
+                mutable ? RecordCodec.ofComponent(type, where, Dialect.MODIFIABLE_VALUE) : unmodifiable,
+                mutable,
+                contains(layout, ORDERED_KINDS));
     }
 
-    private static boolean isMutable(LayoutNode type) {
-        return MUTABLE_KINDS.contains(type.kind()) || type.children().stream().anyMatch(MapCodec::isMutable);
+    private static boolean contains(LayoutNode type, Set<String> kinds) {
+        return kinds.contains(type.kind()) || type.children().stream().anyMatch(child -> contains(child, kinds));
     }
 
     /** Returns a name such as {@code Seats.guests}. */
@@ -104,15 +110,34 @@ public final class MapCodec {
         return values == null ? NO_BYTES : encode(values.unmodifiable(), value, bytesMax, "value");
     }
 
-    /** Checks that a value still satisfies its constructors after a change in place. */
-    public void requireReadable(byte[] value) {
+    /** Returns whether new bytes differ from the stored ones only because a constructor reorders a set or map, as {@code Set.copyOf} does. */
+    public boolean isOnlyReordered(byte[] stored, byte[] value) {
         try {
-            if (values != null && values.mutable()) {
-                values.unmodifiable().decode(value);
-            }
+            return values != null
+                    && values.ordered()
+                    && stored.length == value.length
+                    && !Arrays.equals(stored, value)
+                    && Arrays.equals(
+                            values.modifiable().encode(values.modifiable().decode(stored)), value);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Checks that a value still satisfies its constructors after a change in place, and that it loses no comparator. */
+    public void requireReadable(byte[] value) {
+        if (values == null || !values.mutable()) {
+            return;
+        }
+        Object copy;
+        try {
+            copy = values.modifiable().decode(value);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     name + " cannot store a value that it could not read again: " + e.getMessage(), e);
+        }
+        if (values.ordered()) {
+            var _ = encodeValue(copy, ByteOutput.UNLIMITED);
         }
     }
 

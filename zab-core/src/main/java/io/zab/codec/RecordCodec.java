@@ -33,8 +33,10 @@ final class RecordCodec {
     enum Dialect {
         /** The bytes and values of {@link Codec#records}. */
         PLAIN,
+        /** The values of a replicated record, with the collections of {@link ValueCollections}. */
+        VALUE,
         /** The same bytes, but decoded collections can be changed. */
-        MODIFIABLE,
+        MODIFIABLE_VALUE,
         /** The bytes of {@link KeyCodecs}, which sort as the values do. */
         KEY
     }
@@ -85,9 +87,6 @@ final class RecordCodec {
         Codec<?> codec = null;
         if (type instanceof ParameterizedType generic) {
             codec = deriveCollection(generic.getRawType(), generic.getActualTypeArguments(), where);
-            if (codec != null && dialect == Dialect.MODIFIABLE) {
-                codec = new ModifiableCodec((Codec<Object>) codec);
-            }
         } else if (type instanceof Class<?> plain) {
             boolean structured = plain.isRecord() || (plain.isInterface() && plain.isSealed());
             codec = structured
@@ -104,17 +103,27 @@ final class RecordCodec {
     }
 
     private @Nullable Codec<?> deriveCollection(Type collection, Type[] arguments, String where) {
+        boolean modifiable = dialect == Dialect.MODIFIABLE_VALUE;
+        boolean keepsOrder = modifiable || dialect == Dialect.VALUE;
         if (collection == List.class) {
             if (isEmptyRecord(arguments[0])) {
                 throw new IllegalArgumentException(where + " is a list of records without data. Store a count instead");
             }
-            return new CollectionCodecs.ListOf<>(derive(arguments[0], where));
+            Codec<List<Object>> list = new CollectionCodecs.ListOf<>(derive(arguments[0], where));
+            return modifiable ? new ValueCollections.ModifiableList<>(list) : list;
         }
         if (collection == Set.class) {
-            return new CollectionCodecs.SetOf<>(derive(arguments[0], where));
+            Codec<Object> elements = derive(arguments[0], where);
+            return keepsOrder
+                    ? new ValueCollections.OrderedSet<>(elements, modifiable)
+                    : new CollectionCodecs.SetOf<>(elements);
         }
         if (collection == Map.class) {
-            return new CollectionCodecs.MapOf<>(derive(arguments[0], where), derive(arguments[1], where));
+            Codec<Object> keys = derive(arguments[0], where);
+            Codec<Object> values = derive(arguments[1], where);
+            return keepsOrder
+                    ? new ValueCollections.OrderedMap<>(keys, values, modifiable)
+                    : new CollectionCodecs.MapOf<>(keys, values);
         }
         return collection == Optional.class ? new CollectionCodecs.OptionalOf<>(derive(arguments[0], where)) : null;
     }

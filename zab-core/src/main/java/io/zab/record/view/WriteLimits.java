@@ -21,7 +21,8 @@ final class WriteLimits {
 
     /** A value that was stored under a higher limit may still be read. */
     byte[] encode(MapCodec codec, Object value, byte @Nullable [] stored) {
-        return codec.encodeValue(value, Math.max(bytesMax, stored == null ? 0 : stored.length));
+        byte[] encoded = codec.encodeValue(value, Math.max(bytesMax, stored == null ? 0 : stored.length));
+        return stored != null && codec.isOnlyReordered(stored, encoded) ? stored : encoded;
     }
 
     /** @param value null for a removal */
