@@ -277,8 +277,9 @@ public final class MemoryBudget {
                     null);
         }
         if (!warnIfExceeded(log, heapBytes) && scale < SCALE_FULL) {
-            log.info("the memory budget of " + budgetBytes / MIB + " MiB reduces the buffers to "
-                    + 100 * scale / SCALE_FULL + "% of their full size");
+            log.info("the memory budget of " + budgetBytes / MIB + " MiB reduces the buffers. This needs no action,"
+                    + " unless bursts fail with OverloadedException or distant nodes limit the throughput."
+                    + " In that case, enlarge the heap or " + log.nameSettings("memoryBudget(...)"));
         }
     }
 
