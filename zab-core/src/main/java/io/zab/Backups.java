@@ -80,6 +80,15 @@ public final class Backups {
      * <p>An {@link OnDiskState} gets a copy of its database in a temporary folder beside {@code file}. If the database is
      * older than its checkpoint, missing or cannot be opened, the salvage replays what it lacks, provided that the log reaches back.
      *
+     * <p>A database that lacks commands is salvaged without loss in these cases:
+     *
+     * <ul>
+     *   <li>It is older than the checkpoint, and the directory has the log since its bookmark. If the mount's version
+     *       has risen since then, the directory must also have a snapshot from before the bookmark.
+     *   <li>It is missing, empty or another node's, or cannot be opened, and the directory has the whole log, or a
+     *       snapshot with a full copy and the log after it. The salvage then builds a new database.
+     * </ul>
+     *
      * @param dataDir the directory of a voter or an observer
      * @param empty a new instance of the node's state machine, or null if the node had only mounts
      * @param mounts a new instance of each of the node's mounts; no node can be started with them afterwards
@@ -97,6 +106,16 @@ public final class Backups {
 
     /**
      * Reads the data directory of a stopped node and returns what a salvage would keep and lose. It changes nothing.
+     *
+     * <p>A salvage of a corrupt directory keeps the following, by what is corrupt or missing:
+     *
+     * <ul>
+     *   <li><b>A log record or segment.</b> Everything before the corruption. If the snapshot already includes the
+     *       corrupt part, the backup also holds the records after it.
+     *   <li><b>The newest snapshot.</b> The older snapshot, and the log after it if that has not been deleted yet.
+     *   <li><b>{@code meta} or {@code identity}.</b> The snapshot and the whole log.
+     *   <li><b>Every snapshot, and the start of the log.</b> Nothing. Use another directory or a backup.
+     * </ul>
      *
      * @throws DataDirectoryException if the directory is in use, or holds no readable history of a cluster
      */
@@ -269,6 +288,19 @@ public final class Backups {
      * <p>The new zxids exceed 2<sup>53</sup>, so a system that stores them as floating-point numbers rounds them.
      *
      * <p>If the process crashes during a restore, delete the directory and repeat the restore.
+     *
+     * <p>A node that is started on the directory of a crashed restore quarantines its files and does not serve. Other
+     * mistakes have these results:
+     *
+     * <ul>
+     *   <li><b>A backup was restored on several nodes that list and reach each other.</b> Each restore creates a
+     *       different cluster, and only one serves. {@code zab status} on the others says why. Stop those, move their
+     *       directories away, and start them with empty ones.
+     *   <li><b>Nodes in the restored node's list still serve the old cluster.</b> The restored node waits, and
+     *       {@code zab status} names them. Under a new name it serves once they have stopped; under the old name,
+     *       restart it then. It cannot detect nodes that it does not reach, that have another key, or that run under
+     *       the old name on a shared port.
+     * </ul>
      *
      * @param file the backup, which is not changed
      * @param dataDir a missing or empty directory

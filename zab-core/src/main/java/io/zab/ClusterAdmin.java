@@ -49,6 +49,21 @@ public interface ClusterAdmin {
      * heartbeat intervals, or is cut although other nodes hear its other end. A voter that is down has no poor link, and
      * the links of observers are not measured.
      *
+     * <p>With a heartbeat of up to 100 ms, a link is poor if in 8 of the last 10 seconds a ping was 90 ms later than
+     * usual on that link, or the link was cut. If a third voter reaches the other end, a cut counts after the follower
+     * timeout, and at least 1 s. The log warns once a minute, and reports the recovery at INFO within a minute. The
+     * detection has these limits:
+     *
+     * <ul>
+     *   <li>A constant delay counts as distance after five minutes, or once either node has restarted. The warning and
+     *       the alert then end, although the delay remains.
+     *   <li>A saturated link and a lack of CPU also make pings late. So does a clock that is slewed by 90 ms within
+     *       five minutes, or has stood still, as in a suspended machine.
+     *   <li>Only a third running voter can tell a cut link from a node that is down.
+     *   <li>A link that drops only large packets is named while one of its ends leads, because followers exchange none.
+     *   <li>Loss and delay are detected only between nodes whose transports carry timed pings.
+     * </ul>
+     *
      * @see NodeStatus.Peer#error()
      */
     Set<PeerId> poorLinks();
@@ -127,6 +142,15 @@ public interface ClusterAdmin {
      * hangs, the backup fails once a single write or fsync has taken 10 s plus four times the longest earlier one. A
      * backup syncs every 32 MiB. With less than twice the reserve free, it starts with smaller steps, so a share of
      * about 100 KiB/s suffices. If larger mounts precede the database, the first step can include their bytes.
+     *
+     * <p>A crash may leave a file {@code .zab-backup-*.tmp}, which the next backup into that directory deletes. Outside
+     * Linux, or if another machine or container wrote it, it must first be unchanged for an hour.
+     *
+     * <p>The views of your own state machines run in order on one thread, with {@code integrityCheck()} last. They wait
+     * for the backup's disk, at most until the deadline.
+     *
+     * <p>A call that hangs keeps one thread until the disk answers. Four such calls block further backups to their
+     * directory, and 16 block all.
      *
      * @param file the file to create; it must not exist, but its directory must
      * @param deadline how long to wait for the backup

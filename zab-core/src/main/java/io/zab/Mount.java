@@ -31,6 +31,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A mount belongs to one node. Create a new mount and a new state machine for each start. All methods may be called
  * by any thread, and futures complete as described in {@link ZabNode}.
  *
+ * <p>After ten seconds, a node that waits for an activation logs which nodes it is waiting for.
+ *
+ * <p>A node that is down delays activation if it has never run with the mount. Even if it has, it can delay activation,
+ * because the other nodes forget what it ran when they restore a snapshot. In both cases, start it with the new code.
+ *
+ * <p>A node becomes a voter only if it has all of the leader's mounts, in at least the same versions.
+ *
  * @param <C> the type of the commands
  * @param <R> the type of the results
  * @param <S> the type of the state machine

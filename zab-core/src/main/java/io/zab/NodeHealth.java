@@ -96,6 +96,11 @@ public final class NodeHealth {
      * a rolling upgrade that waited for it on the first node would never finish. It fails if a mount is {@linkplain
      * MountListener#outOfServiceReason() out of service}, or if an edited peer list contradicts the
      * voters.
+     *
+     * <p>Only a new cluster waits for its mounts. With three or more voters, this check, {@link #safeToRestart} and
+     * {@link ZabNode#awaitReady} wait for their first activation, so that a ready cluster can lose a node. If a voter
+     * lacks a mount or has an older version of it, they stop waiting after three follower timeouts, but at least 3 s
+     * and at most 10 s. {@link NodeStatus#ready} and {@link NodeListener#onReady} do not wait.
      */
     public Check ready() {
         return ready;
@@ -111,6 +116,9 @@ public final class NodeHealth {
      * truncated. It passes on a stopped node and on an observer.
      *
      * <p>The result reserves nothing. All nodes of a healthy cluster pass, so restart only one at a time.
+     *
+     * <p>On a follower, the check also fails for about 250 ms after a failover. It fails on any node whose database
+     * folder was deleted or emptied, because its next start would be refused.
      */
     public Check safeToRestart() {
         return safeToRestart;

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's view of itself and the cluster at one moment, as returned by {@link ZabNode#status()}.
  *
+ * <p>It has the last 32 role changes, and up to 128 failover steps.
+ *
  * @param cluster the cluster name
  * @param id this node's id
  * @param role this node's role

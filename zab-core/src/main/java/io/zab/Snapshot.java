@@ -12,6 +12,9 @@ import java.io.IOException;
  *
  * <p>A view may hold a resource, such as a read transaction, and release it in a {@code finally} block of {@link #writeTo}.
  * The node never calls {@code restore} until the {@code writeTo} of every view has returned.
+ *
+ * <p>If a node that receives a snapshot hears nothing from the sender for one follower timeout, the transfer starts
+ * again from the beginning.
  */
 @FunctionalInterface
 public interface Snapshot {

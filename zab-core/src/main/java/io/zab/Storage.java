@@ -25,6 +25,15 @@ import java.nio.file.Path;
  *
  * <p>If the process runs out of file descriptors, the node warns and keeps appending to the current segment. Steps that
  * cannot be postponed, such as installing a snapshot, wait up to 30 seconds for a descriptor before the node stops.
+ *
+ * <p>A copy of a data directory lacks the writes that its node has acknowledged since, although the cluster relies on
+ * the node to have them. zab detects that a node was started on such a copy only if another running node remembers the
+ * directory's newer state, and connects to it before it starts serving. The node with the copy then stops with
+ * {@code ROLLED_BACK}, and quarantines the directory at its next start. Otherwise, as after a restart of all nodes, the
+ * rollback goes undetected, and acknowledged writes can be lost.
+ *
+ * <p>If a node and a clone of it run at the same time, the nodes that are connected to one reject the other. During a
+ * partition, however, each side may accept one of the two, and one side's acknowledged writes are then lost.
  */
 public final class Storage {
     private final Disk disk;

@@ -12,6 +12,24 @@ import java.util.Objects;
  * <p>All nodes should use the same values; a mismatch is logged. No value may exceed one hour.
  * {@link ZabNodeBuilder#start()} rejects invalid combinations with the messages from {@link #problems()}.
  *
+ * <p>Other limits are derived from these values:
+ *
+ * <ul>
+ *   <li><b>One step of discovery or synchronisation.</b> The largest of 1 s, {@code followerTimeout}, and the time to
+ *       send {@code payloadBytesMax} at 32 Mbit/s. It grows up to fourfold after failed attempts, and waits for slow
+ *       fsyncs. {@code syncTimeout} raises it for synchronisation.
+ *   <li><b>A leader with a stalled disk gives way, if a majority has much faster disks.</b> The larger of 1 s and
+ *       {@code followerTimeout}; five times that if it has no database and followers can commit without it.
+ *   <li><b>A node with a stalled disk reports not ready.</b> The larger of 5 s and five follower timeouts.
+ *   <li><b>A node whose state machine is stuck in one call logs the stack, reports not ready and transfers
+ *       leadership.</b> The larger of 3 s and three follower timeouts.
+ *   <li><b>The target of a leadership transfer must catch up.</b> The larger of 300 ms and three heartbeats. A transfer
+ *       that you request gets up to eight times that on a slow or poor link, and so does any transfer during a paced
+ *       import.
+ *   <li><b>The Netty transport's handshake with a peer.</b> The larger of 2 s (3 s with TLS) and two follower timeouts.
+ *       A failed handshake is retried.
+ * </ul>
+ *
  * @param heartbeat the interval between the leader's heartbeats; at least 5 ms
  * @param followerTimeout how long a follower waits without hearing from the leader before it looks for a new one; at
  *     least 5 heartbeats

@@ -36,6 +36,11 @@ public interface TypedStateMachine<C, R extends @Nullable Object> extends Compar
     /**
      * Applies one committed command.
      *
+     * <p>A write to a recipe from here or from {@code migrateSchema} fails like a proposal, and the node logs the first
+     * as an error. {@code ZabTemplate} throws that exception, which stops the node unless this method catches it. A
+     * read's function may propose, and so may a stage of a {@code CompletableFuture} that {@code apply} completes. zab
+     * does not detect a proposal that {@code apply} passes to another thread, node or client.
+     *
      * @param transaction the zxid, proposer and leader time of the command
      * @return the result for the caller of {@link Mount#propose}. It stays on this node and needs no codec. It must not
      *     refer to state that later commands change

@@ -29,6 +29,21 @@ import java.util.function.Supplier;
  *
  * <p>DNS may be stale during a rollout, so the Netty transport also tries the IP address at which other peers see a
  * peer. Never pass on a wildcard such as {@code 0.0.0.0}; pass on the address at which you reach that peer instead.
+ *
+ * <p><b>Writing a transport.</b> Never resend a message on a new link; the protocol recovers by itself. Let urgent
+ * messages, such as heartbeats, overtake the others, or large writes can cause elections. Fast release depends on
+ * {@link LinkListener#connectionRefused}, and a false call can make two holds valid at once.
+ *
+ * <p>zab has no public codec, so a transport that leaves the JVM encodes {@code Hello} and every record of the sealed
+ * interface {@code Message} itself. A {@code Batch} has its own encoding: send {@code Batch.bytes}, and parse it with
+ * {@code Batch.read}.
+ *
+ * <p>A transport between machines should implement {@code reconnectTime} and use the listener's
+ * {@code confirmsCallers}, {@code foreignPeer}, {@code otherCluster} and {@code claim}, or it lacks the protection
+ * against second clusters. Voter changes and a higher payload limit use {@code sendNote}, {@code note} and
+ * {@code refused}. A transport that wraps another must pass them all on, and {@code runOnSender} too, which only saves
+ * a hand-off between threads. Without {@code sendNote}, finish an upgrade by restarting the voters with
+ * {@code zab.hold-upgrades=false}.
  */
 public interface Transport extends AutoCloseable {
     /**

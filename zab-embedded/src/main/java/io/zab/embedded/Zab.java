@@ -66,6 +66,52 @@ import java.util.function.Consumer;
  * its background work}. It stays open, because the application's own shutdown hooks may use it. Call {@link #close()} in
  * such a hook to also free its holds at once and transfer its leadership. {@link System#exit} does not wait for background
  * work, so call {@code close()} before it.
+ *
+ * <h2>What differs in a client</h2>
+ *
+ * <ul>
+ *   <li><b>{@code overview}, {@code usedBytes}, {@code limitBytes} and {@code localStatus}.</b> They ask the server,
+ *       and return the last answer if it takes more than a second. Without one, {@code localStatus} waits like
+ *       {@code status}.
+ *   <li><b>{@code zab.recipes.quota.usage}, {@code zab.recipes.memory.evictable} and
+ *       {@code RecipeMetrics.discoverNames()}.</b> The gauges are NaN, and no queues are discovered. Scrape the servers
+ *       instead.
+ *   <li><b>Warnings about dead letters, and about a name that is also in use without a namespace.</b> The leading
+ *       server logs each dead letter. Nothing warns of a client's names.
+ *   <li><b>{@code Setting.get()}.</b> It throws if the access token does not permit the key, or if no server has sent
+ *       the key yet. So create settings at the start, and keep them in fields.
+ * </ul>
+ *
+ * <p>A client keeps a standby connection to a second server:
+ *
+ * <ul>
+ *   <li><b>Its server freezes while it has no standby.</b> It must connect to another server within its lease less 2 s,
+ *       or it loses its holds.
+ *   <li><b>It cannot open a standby for about a minute, as with a wrong access token in its file.</b> It logs "This
+ *       client cannot open a standby connection" and the cause.
+ *   <li><b>Its access token is at its limit of {@code connections}.</b> Standby connections give way.
+ *   <li><b>It reaches only one server.</b> It works without a standby, and tries again every minute.
+ * </ul>
+ *
+ * <p>If the clients of an access token exceed their account on a server, these results follow:
+ *
+ * <ul>
+ *   <li><b>A write.</b> It fails with {@code OverloadedException}. Lock requests and releases pass.
+ *   <li><b>A read, or a watch's first state.</b> It takes longer. A read fails at its deadline.
+ *   <li><b>A watch of keys or of a leader.</b> It is suspended, and resumes when the server has room. A watch of keys
+ *       skips no change, unless it needs a reset.
+ *   <li><b>A setting.</b> It is suspended, and keeps its last value. If it has none, {@code get()} throws
+ *       {@code LimitExceededException}.
+ *   <li><b>A registration.</b> It watches its key, and that watch is suspended. A deleted key returns when the watch
+ *       resumes.
+ *   <li><b>Awaiting a latch.</b> It fails with {@code LimitExceededException}.
+ * </ul>
+ *
+ * <p>While anything is suspended, the client is not ready, and new settings and watches fail with
+ * {@code LimitExceededException}. A growing state can also suspend the newest watches of the token that has most.
+ *
+ * <p>A watch outside the token's namespaces gets no changes. The client is not ready until the watch is closed, or the
+ * token permits it.
  */
 public final class Zab implements Recipes, AutoCloseable {
     private static final Consumer<ZabNodeBuilder> NO_SETUP = builder -> {};
@@ -151,6 +197,42 @@ public final class Zab implements Recipes, AutoCloseable {
      * <p>With {@code zab.servers} and {@code zab.token} or {@code zab.token-file}, it starts a client instead of a node.
      *
      * <p>The call waits for the cluster only if {@code zab.startup-timeout} is set.
+     *
+     * <p>Settings are read as follows:
+     *
+     * <ul>
+     *   <li><b>A duration or size without a unit.</b> Refused, except 0 and a queue's {@code max-bytes}. The flags
+     *       {@code --lease} and {@code --bootstrap-wait} take milliseconds.
+     *   <li><b>Quotes around a value.</b> Dropped.
+     *   <li><b>A trailing comment.</b> Dropped, but refused in a path or in {@code zab.peers}. A SASL password keeps
+     *       quotes and comments, with a warning.
+     *   <li><b>A path with {@code ~}, a variable, a comment, an unmatched quote, or a final backslash that joins the
+     *       next line.</b> Refused. If the literal path already holds data, it stays in use, with a warning.
+     *   <li><b>A key with two values.</b> Refused.
+     *   <li><b>A key that only Spring Boot or the server can honour, such as {@code zab.zookeeper.*}.</b> {@code Zab}
+     *       refuses it.
+     *   <li><b>A placeholder.</b> {@code Zab} does not expand it.
+     *   <li><b>A variable that is nearly a key, such as {@code ZAB_CLUSTR}, {@code ZAB_BACKUP_DIRECTORY} or
+     *       {@code ZAB_LEASE}.</b> Refused. {@code Zab} and Spring Boot log and ignore other unknown variables, such as
+     *       {@code ZAB_LOG_LEVEL}; the server refuses them.
+     *   <li><b>A key file or bundle beside {@code zab.tls.enabled=false}.</b> Ignored, with a warning. The links are
+     *       plaintext.
+     *   <li><b>Variables that Kubernetes or Docker sets for a service, such as {@code ZAB_SERVICE_HOST}, and those of
+     *       zab's commands, such as {@code ZAB_API_TOKEN}.</b> Ignored.
+     * </ul>
+     *
+     * <p>An empty node looks for scheduled backups with its cluster's name in {@code zab.backup.dir}:
+     *
+     * <ul>
+     *   <li>If they have one of its addresses, a voter only joins a running cluster. If they have only other addresses,
+     *       it may create a cluster.
+     *   <li>If they record no addresses, because a standalone node or a release before 0.17.0 wrote them, a voter
+     *       warns, and may create a cluster.
+     *   <li>A standalone node does not start beside any of them, so give each service its own {@code zab.cluster}.
+     *   <li>If there are none, or the path is missing or no directory, the node starts as usual.
+     *   <li>After any other error, or without an answer, a voter only joins, and looks again until it gets an answer. A
+     *       standalone node looks again for a minute, and then does not start.
+     * </ul>
      *
      * @throws StartException if a key is missing, unknown or invalid; the message names it
      */

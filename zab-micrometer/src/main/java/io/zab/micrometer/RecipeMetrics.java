@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On a node, up to {@link Overview#ENTRIES_MAX} of the cluster's queues and jobs also get the gauges that the alert rules
  * read, whether or not they are named. Those with a problem come first. A new series may first appear in the scrape after the one that found it.
+ *
+ * <p>After the names with a problem, each of those gauges prefers the named ones. A queue without its own depth is
+ * added once it is full or a message has waited for 5 s.
  */
 public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     /** The value of the tag {@code name} for all recipes that have no time series of their own. */
@@ -202,6 +205,9 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
      *
      * <p>The alerts do not need this method. But after its first call, only it updates the names and the queues' values in
      * their gauges. So call it before each scrape, as the server does, or never.
+     *
+     * <p>The operator's port calls this method. In a namespace, it finds only that namespace's jobs, under their short
+     * names.
      */
     public synchronized void discoverNames() {
         bindsAlerts = false;

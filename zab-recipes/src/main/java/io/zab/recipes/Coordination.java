@@ -92,6 +92,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A future's stages may run on a spare thread if a callback waits for that future, or if another thread waits for it
  * while the executor is blocked. A callback that waits in {@code allOf} or on a latch needs a free thread in your
  * executor.
+ *
+ * <p>Polling {@code isDone()}, {@code state()}, {@code getNow} or {@code resultNow()} counts as a use of a future. An
+ * invalid argument gives an {@code IllegalArgumentException} and changes nothing.
+ *
+ * <p>A node reserves capacity for the requests of sessions and jobs, and for acquires, takes and acknowledgements, so
+ * it accepts them even during a flood of writes. They do not overtake the writes that the node has already accepted, so
+ * a flood can still delay them.
+ *
+ * <p>With {@code waitForRoom(true)}, a write or read blocks its caller while the node is at its request limit. An
+ * acquire, take or arrival does not block there. It waits in a queue in the node, and fails with
+ * {@code OverloadedException} if the node can send none of the queued requests within {@code proposeTimeout}.
  */
 public final class Coordination implements Recipes {
     static {

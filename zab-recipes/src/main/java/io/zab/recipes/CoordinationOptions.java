@@ -51,6 +51,27 @@ public final class CoordinationOptions {
      * Sets how long this node's holds stay valid without contact to a quorum. After a failure, the cluster frees them
      * 1.25 leases after it notices. The node does not start if the lease is shorter than two follower timeouts.
      *
+     * <p>The time in which the operating system suspends the machine counts towards the lease, so expired holds are
+     * invalid at the first call after it resumes. Without Linux's {@code /proc/uptime}, a step forward of the wall
+     * clock counts too.
+     *
+     * <p>A node keeps its session while commands or reads wait for its state machine, because lease renewals overtake
+     * that backlog. The node's local reads, watches and {@code Delivery.isValid()} do not overtake it, so they can be
+     * out of date even while a hold is valid. Likewise, if a comparison of replicas finds that the node's state is
+     * wrong, the node keeps its holds until it has applied that result.
+     *
+     * <p>A busy node does lose its session in these cases:
+     *
+     * <ul>
+     *   <li><b>A follower falls about two leases behind the leader</b>, which is 6 s by default. Until then it can
+     *       still win locks and job runs, but it learns of them late, and so delays them.
+     *   <li><b>The leader falls one or two leases behind the log.</b> It then transfers the leadership if at least half
+     *       of the connected voters keep up.
+     *   <li><b>One command or read takes longer than the follower timeout.</b> The node then counts as stalled.
+     *   <li><b>The node is over a lease behind after a reconnect or a leader change.</b>
+     *   <li><b>The node is over a lease behind when any hold or job run is released by force.</b>
+     * </ul>
+     *
      * @throws IllegalArgumentException unless the lease is positive and at most a day
      */
     public CoordinationOptions lease(Duration lease) {
@@ -76,6 +97,8 @@ public final class CoordinationOptions {
      *
      * <p>The option has no effect on an {@linkplain io.zab.ZabNodeBuilder#observer() observer}. It has no port, so the
      * leader cannot tell its end from a broken connection.
+     *
+     * <p>A machine that loses power refuses no connection, so its holds still wait for the lease.
      */
     public CoordinationOptions releaseOnDisconnect(boolean enabled) {
         return new CoordinationOptions(lease, enabled, executor, clock, service, defaultApplication, capacity);
@@ -91,6 +114,9 @@ public final class CoordinationOptions {
      * task that it rejects, or has not begun half a second after the node has closed, runs on a thread of the recipes.
      *
      * <p>The default is one thread, and more while callbacks block, so a blocked callback does not hold up the others.
+     *
+     * <p>The default has up to 256 threads, and further ones in reserve for stages. {@link Hold#isValid()} and lease
+     * renewal do not depend on any of them.
      */
     public CoordinationOptions executor(Executor executor) {
         return new CoordinationOptions(
@@ -165,6 +191,10 @@ public final class CoordinationOptions {
      * Sets a name that a framework has derived, for use if {@link #application(String)} sets none. Such a name may change
      * with any deploy, so another application can take its jobs over while no instance with it has a session.
      *
+     * <p>After a change of {@code spring.application.name}, new instances stand by until the last old one has stopped,
+     * or its session has expired. They are ready meanwhile, unless they also change a job's schedule. They log the
+     * error only if the wait exceeds two leases.
+     *
      * @throws IllegalArgumentException if the name is longer than {@link Limits#NAME_BYTES}
      */
     public CoordinationOptions defaultApplication(String name) {
@@ -194,6 +224,42 @@ public final class CoordinationOptions {
     /**
      * Sets how much state this node's heap holds, instead of the estimate from its maximum heap. The cluster refuses data
      * beyond the smallest capacity of its voters. If the value is too high, the node can run out of memory.
+     *
+     * <p>Without this setting, the estimate can rise, because the data often takes less heap than zab counts for it. A
+     * server measures its heap, and raises the estimate if more data fits safely. An embedded node leaves that spare
+     * heap to your application. It raises the estimate only if you have set the budget, or if it started with more
+     * state than the estimate.
+     *
+     * <p><b>A node may call {@code System.gc()}</b> for this measurement, because garbage hides free heap:
+     *
+     * <ul>
+     *   <li>A server does so from time to time while its data is near the estimate. If its heap is larger than 512 MiB,
+     *       the pause could end its session, so it does so only before it is first ready, and never as the leader.
+     *   <li>An embedded node does so only if it started with more state than the estimate and is about to refuse data.
+     *       Otherwise it relies on the collections that your application causes.
+     *   <li>A node with {@code zab.recipes.heap-capacity} never does so.
+     * </ul>
+     *
+     * <p>If the voters' capacities differ, these rules apply:
+     *
+     * <ul>
+     *   <li><b>A voter has less heap than most voters, and the state takes at most 15/16 of what that heap holds.</b>
+     *       The cluster's limit falls to what that heap holds. The limit stays there when the voter restarts, even if
+     *       the state has filled its heap by then.
+     *   <li><b>Such a voter starts when the state is already larger than that.</b> The limit does not fall. The voter
+     *       fails its readiness check, which names the heap that it needs, until the state has shrunk. It keeps voting,
+     *       can lead, and may run out of memory.
+     *   <li><b>Half of the voters or more are too small for the state.</b> The quorum would not survive their loss, so
+     *       the limit falls and the cluster refuses new data. These voters pass their readiness checks. The limit stays
+     *       low until you have repaired or stopped every one of them, and {@code zab budget} names the next one.
+     *   <li><b>A voter that lowers the limit, and has less heap than most, is down.</b> The lower limit stays for five
+     *       minutes, so that the state still fits after a restart. Then the cluster stops counting that voter's heap.
+     *       It does so at once if the state already exceeds that heap.
+     *   <li><b>A small voter restarts with a larger heap.</b> The limit rises just after it is ready, so a script
+     *       should wait until {@code zab budget} shows that.
+     *   <li><b>An observer is too small for the state.</b> It logs a warning and stays ready. An observer never lowers
+     *       the limit.
+     * </ul>
      *
      * @throws IllegalArgumentException if it is less than 1 MiB
      */

@@ -2,7 +2,32 @@ package io.zab.recipes;
 
 import java.time.Duration;
 
-/** The limits of the recipes. They are part of the replicated state machine, so they are the same on every node. */
+/**
+ * The limits of the recipes. They are part of the replicated state machine, so they are the same on every node.
+ *
+ * <p>Every node keeps the whole state in its heap. While it writes a snapshot, it also keeps the entries that were
+ * changed or deleted after the snapshot began. A node that restores a snapshot normally keeps its old state until it
+ * has read the new one. If its heap cannot hold both, it drops the old state first, and calls to the recipes on that
+ * node wait until the restore ends.
+ *
+ * <p>On a full cluster, this work may use extra space, with the default budget and heaps of 1 GiB:
+ *
+ * <ul>
+ *   <li>Locks of every kind, elections, jobs, workers, and ephemeral keys of up to 16 KiB share a reserve of 32 MiB,
+ *       even beyond a quota.
+ *   <li>If one namespace has filled the reserve, the others share 8 MiB more while they have about a hundred locks or
+ *       fewer.
+ *   <li>Deliveries get 16 MiB, which is 50,000 of them. When this space is full, each process gets only one message of
+ *       each queue at a time.
+ *   <li>Small namespaces, which use less than 16 MiB, share 32 MiB. Each may grow while it leaves as much of this space
+ *       free as it uses itself.
+ * </ul>
+ *
+ * <p>With other heaps, the reserve is an eighth of what the smallest voter's heap holds, but at least 1 MiB and at most
+ * 32 MiB. The other namespaces' locks get a quarter of that size, and the deliveries half. With another limit, a
+ * namespace is small below a sixteenth of it, and the small ones share an eighth. An election's payload of more than 1
+ * KiB must fit into its namespace's quota.
+ */
 public final class Limits {
     /** The longest name, key, item or participant, in UTF-8 bytes. */
     public static final int NAME_BYTES = 512;

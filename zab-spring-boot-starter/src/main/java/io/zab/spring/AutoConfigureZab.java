@@ -18,6 +18,10 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  *
  * <p>With {@code zab.zookeeper.enabled=true}, it serves ZooKeeper clients on a free port of 127.0.0.1, without TLS or an
  * import. The {@code ZkServer} bean returns the address.
+ *
+ * <p>If your tests already see {@code zab.standalone=true} and no {@code zab.data-dir}, they get such a node without
+ * the annotation. Its operator's port then moves to a free one on 127.0.0.1, unless the test's own properties set
+ * {@code zab.http.address}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

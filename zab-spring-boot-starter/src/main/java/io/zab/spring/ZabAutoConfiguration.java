@@ -60,6 +60,9 @@ import org.springframework.transaction.TransactionExecutionListener;
  * <p>The node gets every {@link Replicated} and {@link Mount} bean, and the {@link StateMachine} bean if there is one. A
  * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node. With
  * {@code zab.zookeeper.enabled=true}, the node also serves ZooKeeper clients, and there is a {@code ZkServer} bean.
+ *
+ * <p>A Spring Boot node ignores a variable {@code ZAB_SERVERS} with a warning, unless it lists {@code host:port}
+ * entries and an access token is set. Beside {@code zab.standalone}, either of the two fails the start.
  */
 @AutoConfiguration
 @ConditionalOnProperty(name = "zab.enabled", matchIfMissing = true)

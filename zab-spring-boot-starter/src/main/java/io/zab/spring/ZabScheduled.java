@@ -27,6 +27,19 @@ import java.lang.annotation.Target;
  *
  * <p>When zab interrupts a call, its open transactions roll back, even if the method returns normally. To record
  * progress, catch the interrupt and use a new transaction.
+ *
+ * <p>A transaction that begins after the interrupt commits, including one that returns early with the interrupt status
+ * set. To abandon it, throw an unchecked exception. It rolls back if it consumes the interrupt, as a wait that throws
+ * {@code InterruptedException} does. Spring Batch therefore rolls back its current chunk, records the failure, and can
+ * restart the batch. For a transaction that is open at the interrupt, Spring may log "Application exception overridden
+ * by commit exception".
+ *
+ * <p>A decorator may pass the task to another thread, which must begin it within 5 s. zab waits for its end, but cannot
+ * interrupt that thread.
+ *
+ * <p>With {@code zab.tasks.require-decorators=false}, calls run without a decorator that fails, and the starter logs
+ * one warning. They still fail if it cannot begin its transaction, or may have failed to commit it: it throws after it
+ * ran the method in a transaction, or reports a database error after the method.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -33,6 +33,73 @@ import org.springframework.util.function.SingletonSupplier;
  *
  * <p>{@code cancel} and {@code reschedule} follow the same rules, and keep their order among a transaction's sends. With
  * a Micrometer tracer, a listener continues the trace of the {@code send}.
+ *
+ * <h2>Before the commit</h2>
+ *
+ * <p>A transaction may exceed the free capacity only for a queue that has a consumer. The messages of transactions that
+ * this instance is committing already count against that capacity. If other senders take it meanwhile, the messages
+ * wait in the buffer. Each counts towards {@code zab.template.buffer-max} with its size and about 350 bytes, or 750
+ * with a key.
+ *
+ * <p>A client asks its server about each of a transaction's first eight queues in {@code send}, and about all at the
+ * commit, 128 in a round trip. Storing then takes up to two round trips for every 256 messages, and more near a limit
+ * or with over 128 queues. A callback's {@code send} asks about each new queue. A {@code @TransactionalEventListener}
+ * that runs after the commit also waits until each message is stored.
+ *
+ * <h2>After the commit</h2>
+ *
+ * <p>Each queue gets the buffered messages in order, and a full queue delays no other. A send outside a transaction can
+ * overtake them. So can a later message, if other senders fill the queue while both are in flight.
+ *
+ * <p>zab logs and counts these cases, in which a message may not be stored:
+ *
+ * <ul>
+ *   <li><b>The drain times out, or the node stops after a fatal error.</b> The messages are given up. A commit that
+ *       still waits throws {@code IllegalStateException}.
+ *   <li><b>A callback sends after the commit, and the message is too large or the buffer is full.</b> {@code send}
+ *       throws. In {@code afterCommit}, the caller of the commit gets the exception, and zab does not count it.
+ *   <li><b>Spring cannot tell whether the database has committed.</b> The messages are given up.
+ *   <li><b>The node catches up from a snapshot while an offer is in flight.</b> The offer is not repeated. Its message
+ *       is stored unless other senders had just filled the queue.
+ * </ul>
+ *
+ * <h2>Cancelling and rescheduling</h2>
+ *
+ * <p>{@code cancel} and {@code reschedule} make the queue's changes by key. In a transaction or its callbacks they use
+ * the buffer as a message does, and count in its meters. A rollback drops them, and a crash can lose them.
+ *
+ * <ul>
+ *   <li>The requests for one key take effect in the order of their calls and commits. A cancellation may pass requests
+ *       for other keys, such as a message that waits for a full queue.
+ *   <li>A change of the transaction's own message applies before any listener sees that message.
+ *   <li>Outside a transaction, a call first waits for this instance's buffered changes of its key, and a change also
+ *       for the buffered sends. After {@code zab.propose-timeout} it throws {@code NotAppliedException}. The methods of
+ *       {@code WorkQueue} ignore transactions and the buffer.
+ * </ul>
+ *
+ * <h2>Traces</h2>
+ *
+ * <p>A message's trace context has at most 512 characters, including its fields' names. A longer one loses its longest
+ * baggage members until it fits, and the trace continues. It takes 160 bytes, and two for each character of the context
+ * and the queue's name, but only from free memory: other data evicts the newest contexts. The message also goes without
+ * one if:
+ *
+ * <ul>
+ *   <li>An observation's handler throws. The sender logs this, and lost baggage, at most once a minute.
+ *   <li>The message fits the payload limit only without it.
+ *   <li>The contexts of buffered messages already take a quarter of {@code zab.template.buffer-max}, which they have in
+ *       addition.
+ *   <li>The upgrade that brings traces is not finished, or the sender has yet to learn that it is.
+ * </ul>
+ *
+ * <p>In a transaction, the send's span ends when {@code send} returns. A repeated key and {@code reschedule} keep the
+ * first context. {@code WorkQueue.offer} sends none, and a consumer that you start in code ignores it.
+ *
+ * <h2>The relay of an outbox</h2>
+ *
+ * <p>A relay needs no transaction. If it has one, as Spring Modulith's module listeners do, the commit holds its
+ * connection until the messages are stored. After {@code zab.propose-timeout} it throws {@code IllegalStateException},
+ * so the registry keeps the event.
  */
 public class ZabTemplate {
     /** The result of cancelling or rescheduling a message. */

@@ -15,7 +15,15 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Queries a {@link SqliteStateMachine}, and moves ordinary SQLite files in and out. */
+/**
+ * Queries a {@link SqliteStateMachine}, and moves ordinary SQLite files in and out.
+ *
+ * <p>If SQLite's temporary folder is full or read-only, the node warns, repeats the command, and keeps the temporary
+ * data of commands in memory from then on. {@code SQLITE_TMPDIR} selects another folder.
+ *
+ * <p>{@code sqlite-jdbc} unpacks its native library of 1 MB into {@code java.io.tmpdir} at each start. On Linux, zab
+ * deletes it once it is loaded. Elsewhere, a killed process leaves it behind.
+ */
 public final class Sqlite {
     /**
      * Reads one commit of the database.
@@ -37,6 +45,10 @@ public final class Sqlite {
      * Returns read-only connections whose SQL runs on the caller's thread. Each sees all writes that were acknowledged before it was
      * obtained. It needs no pool. A transaction or an open result set sees one commit, for 30 s or a statement's longer query timeout.
      * Without a quorum, or while the node replaces its database, a call throws {@link java.sql.SQLTransientException}.
+     *
+     * <p>{@code commit}, {@code rollback} and a change of auto-commit close the connection's result sets.
+     * {@code isValid} is false while the node is stopped or out of service. At most 256 connections can have open
+     * statements at once.
      */
     public static DataSource dataSource(Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount) {
         return new ReadSource(Objects.requireNonNull(mount, "mount"), false);
@@ -97,6 +109,10 @@ public final class Sqlite {
      * Returns an existing database with its WAL, for {@link Backups#create(Mount, Snapshot, Path)}. The file takes the place of the scripts up
      * to the mount's version, so it must have what they create. It stays unchanged, and no program may be writing it. Two copies of it must
      * fit into {@code java.io.tmpdir}.
+     *
+     * <p>{@code Backups.create} checks the file's integrity. It fails if the file is missing, and warns if it has no
+     * rows. The scripts that the file replaces may be empty strings if you never need to create a new database, not
+     * even in a test.
      */
     public static Snapshot file(Path file) {
         return new ExistingFile(Objects.requireNonNull(file, "file"));

@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
-/** Checks that a release can share its commands, snapshots and queue messages with the releases before it. */
+/**
+ * Checks that a release can share its commands, snapshots and queue messages with the releases before it.
+ *
+ * <p>The check takes every version in the file for released, so it rejects a second addition to a version that you have
+ * not released yet. Restore the file of your last release, and run the test again.
+ */
 public final class Layouts {
     private static final String HEADER = "# Layouts.assertCompatible maintains this file. Commit it with your code.\n";
 

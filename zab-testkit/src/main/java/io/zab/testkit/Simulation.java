@@ -57,6 +57,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is immutable and thread-safe. State machines are called on the thread that runs the seed.
  *
+ * <p>Typed state machines on the heap are compared as in the test cluster: by {@code replicaDigest}, and field by field
+ * if that digest is from {@code StateDigest.ofSnapshot}. Untyped ones are compared by their snapshots, so write maps
+ * and sets in sorted order, or provide a {@code digest}. A database of either kind is compared by its
+ * {@code replicaContents()} or else its snapshot, and by its own digest. The same bytes in another order only log a
+ * warning, because swapped columns look like unsorted rows. Write the rows sorted, and treat that warning as a bug.
+ *
+ * <p>Every seventh transaction, a peer's second instance is rebuilt from a snapshot of its first. A snapshot must not
+ * change when later transactions are applied, and {@code restore} must replace the whole state. The injected disk
+ * faults are logged only at TRACE level.
+ *
  * @param <M> the state machine type
  */
 public final class Simulation<M extends StateMachine> {

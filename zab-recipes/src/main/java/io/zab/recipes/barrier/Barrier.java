@@ -13,6 +13,11 @@ public interface Barrier {
      * the session withdraws the arrival, unless the barrier trips first. After a timeout, the future completes once the
      * withdrawal is committed.
      *
+     * <p>If the node loses its session, the future fails with a {@code SessionLostException}. The arrival may still
+     * have counted, so the other parties may have passed. Without a session, the call times out or fails with a
+     * {@code NotAppliedException}. A crashed node's arrivals count until its session ends, or until the restarted node
+     * opens a new session.
+     *
      * @return completes with the generation, or empty after a timeout. The generation is the same for all parties of
      *     one trip and higher for each later trip; it is not consecutive. Fails like {@link FencedLock#acquire}
      */

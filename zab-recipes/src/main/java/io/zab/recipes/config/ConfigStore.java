@@ -93,6 +93,16 @@ public interface ConfigStore {
      * node's session ends, and written again in each new session. If another process puts a value, the registration
      * keeps that value and makes it ephemeral. If another session takes the key, it returns once the key is absent.
      *
+     * <p>The last write of a key decides which session owns it. An ordinary {@code put} makes the key permanent, unless
+     * this process has registered it: a {@code put}, {@code compareAndSet} or transaction then changes the registered
+     * value, and a {@code rollback} is refused. If another process makes a registered key permanent, such as an
+     * operator with {@code zab config put}, the open registration writes that value again as ephemeral. Watchers see
+     * both revisions. The key stays permanent if the registration ends before it has seen the change.
+     *
+     * <p>A new session keeps such an edit only if it replaced the registration's own value. So a returning service
+     * overwrites what a monitor wrote after its key had ended. A client, or a node that returns by snapshot, finds the
+     * edit in the key's history, and writes its own value if that no longer reaches back.
+     *
      * @throws IllegalArgumentException if the key is empty
      * @throws LimitExceededException if the key or the value is too large
      * @throws NodeClosedException if the node is closed

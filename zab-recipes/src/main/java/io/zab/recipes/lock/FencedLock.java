@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * its propose timeout. A request that fails, or is cancelled, interrupted or timed out before its grant, never
  * leaves the lock held. A timeout or cancellation after the grant changes nothing, so asynchronous code should use
  * {@link #withHold}.
+ *
+ * <p>A request that finds no session within the propose timeout, usually because there is no quorum, fails with a
+ * {@code DeadlinePassedException}. You can request the lock again right after you release it: the request is never
+ * refused just because your own release is still in flight.
  */
 public interface FencedLock extends Revocable {
     /** Requests the lock. Cancelling the future, or an interrupt in its {@code get}, withdraws the request. */
@@ -40,6 +44,9 @@ public interface FencedLock extends Revocable {
      *
      * <p>If you nest calls, put the timeout only on the outermost one. An inner call's future is the outer call's work, so
      * its timeout would release the outer lock while the work still runs.
+     *
+     * <p>Once the outer lock is granted, the outer timeout only ends the caller's wait: the inner request stays, and
+     * its work still runs.
      *
      * @param work runs on the callback executor, or on the calling thread if the lock is already granted. It should not block
      * @return completes like the work's stage, or fails like {@link #acquire}
@@ -87,6 +94,9 @@ public interface FencedLock extends Revocable {
      * <p>{@code unlock()} returns when the release is committed, or after the node's propose timeout. If the hold was
      * lost, it gives up ownership and then throws {@link SessionLostException}. The view has no conditions and exposes
      * no token.
+     *
+     * <p>{@code lock()} and {@code lockInterruptibly()} also keep waiting when the session is lost, the node is
+     * overloaded, or an upgrade that they need is held back.
      */
     Lock asLock();
 

@@ -130,6 +130,45 @@ public final class ConsumerOptions {
      * but only the consumer's own handlers can cancel or reschedule it. A crash raises its {@link Delivery#attempt()},
      * even if no handler saw it, but uses up none of its attempts. The messages of one batch share their
      * {@link Delivery#token()}.
+     *
+     * <ul>
+     *   <li>The consumer takes ahead only while its handlers are quick, which means that one call takes less time than
+     *       about three commits.
+     *   <li>One consumer holds at most 128 messages ahead, and all consumers of a process hold at most 256 together.
+     *   <li>It takes ahead only messages of up to 32 KiB for which no other consumer is waiting.
+     * </ul>
+     *
+     * <p>A message that was taken ahead also follows these rules:
+     *
+     * <ul>
+     *   <li><b>Order.</b> A consumer with one handler handles these messages in the queue's order. An urgent message
+     *       that is offered later waits behind them until the consumer has taken it too, and then goes first. That can
+     *       need two commits.
+     *   <li><b>Acknowledgement.</b> The consumer acknowledges in batches, so a crash can repeat the messages that it
+     *       handled during the last two commits.
+     *   <li><b>Token.</b> The messages of one batch share a token. The tokens of one message still grow, so reject only
+     *       a <em>lower</em> token, never an equal one.
+     *   <li><b>Waiting.</b> A slow handler does not keep the messages from other consumers. Once one has waited for the
+     *       time of two commits, or 10 ms if that is longer, the consumer returns them all to the queue. It also
+     *       returns them when it stops, and when the retry of a failed message is due within that time, so that the
+     *       retry keeps its place. A return costs no attempt.
+     *   <li><b>Statistics.</b> {@code ConsumerStats} counts the message as active only once it has a handler. The queue
+     *       reports it as ready, not as leased, until its handler has run for two commits, or 10 ms if that is longer.
+     *   <li><b>{@code cancel}, {@code cancelByKey}, {@code rescheduleByKey}.</b> They complete with false, as for a
+     *       leased message. The consumer's own handlers are the exception: when one of them calls these methods or
+     *       {@code take}, the consumer first returns the messages, so that the call finds them.
+     *   <li><b>Purge.</b> A purge cannot take the message away from the consumer, so a handler may still get it. The
+     *       message is then deleted even if that handler fails. The purge does not count it among the deleted messages.
+     *   <li><b>Crash.</b> If the consumer's process dies while the queue still reports the message as ready, the
+     *       message loses no attempt, and the crash is not counted. No consumer takes that message ahead again, so any
+     *       further crash does count. The message returns only when the dead process's session ends, so other consumers
+     *       may handle later messages first.
+     * </ul>
+     *
+     * <p>After such a crash, the cluster cannot know whether a handler had already seen the message. So
+     * {@code attempt()} is one higher in all later deliveries, and code that checks for duplicates only above attempt 1
+     * stays correct. If the message goes to a consumer that counts crashes as attempts, only the next delivery shows
+     * the higher number.
      */
     public ConsumerOptions prefetch(int messages) {
         if (messages < 0) {

@@ -22,7 +22,11 @@ public interface Delivery<T> {
     /** Returns the id that {@link WorkQueue#offer} gave the message. It is the same in every attempt. */
     long id();
 
-    /** Returns the number of this attempt, from 1. */
+    /**
+     * Returns the number of this attempt, from 1.
+     *
+     * <p>If it is 1, your code has not seen the message since its offer or redrive.
+     */
     int attempt();
 
     /**

@@ -92,6 +92,10 @@ public final class QueueOptions {
      * Sets whether a {@linkplain WorkQueue crash} uses up an attempt. By default it does if {@link #maxAttempts(int)} was
      * called. Each delivery then costs one more commit. Otherwise crashes are counted apart from failures: a dead letter
      * takes {@code maxAttempts} of them, and at least three.
+     *
+     * <p>If crashes count, a lease that ends before the node has recorded the delivery uses up no attempt.
+     * {@link #inherited()}, the CLI and the HTTP API count crashes as attempts if the queue was created with a
+     * {@code maxAttempts} other than the default.
      */
     public QueueOptions countCrashes(boolean count) {
         return new QueueOptions(maxMessages, maxBytes, maxAttempts, maxKeys, count);

@@ -27,10 +27,19 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>If the lease of a {@link #take} expires while its node seems healthy, that is a failure, not a crash.
  *
+ * <p>A queue message has a lease of its own, which keeps running while the delivery waits in a backlog. If half of that
+ * lease may have passed, the node or client extends it before your code sees the message. If the lease has already
+ * ended, your code does not see the message, but the attempt counts. A node may not notice a lag of less than one
+ * follower timeout, so give messages a longer lease than that.
+ *
  * @param <T> the type of the messages
  */
 public interface WorkQueue<T> {
-    /** Adds a message with priority 0 and no delay. */
+    /**
+     * Adds a message with priority 0 and no delay.
+     *
+     * <p>After a {@code ResultLostException}, the offer was executed, but a full queue may have refused it.
+     */
     CompletableFuture<Long> offer(T value);
 
     /**
@@ -74,6 +83,13 @@ public interface WorkQueue<T> {
     /**
      * Removes the message that was offered with a {@linkplain OfferOptions#key(String) key}, if it is delayed, ready or
      * waiting for a retry. Whatever the result, the next offer with the key adds a message.
+     *
+     * <p>Until a new offer uses a free key, this method and {@code rescheduleByKey} still find the old message by it.
+     * For example, {@code cancelByKey} completes with false while a handler has the message. If that handler fails, a
+     * second call cancels the message while it waits for its retry.
+     *
+     * <p>After an unknown outcome, repeat the call before you offer with that key. A repeated cancellation completes
+     * with false if the first one took effect.
      *
      * @return completes with true if the message was removed; with false if it is leased, is a dead letter or is gone.
      *     Fails like {@link ZabNode#propose}

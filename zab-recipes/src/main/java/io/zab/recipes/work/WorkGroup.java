@@ -14,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
  * load per capacity. A worker's load is the weight of its items plus its {@linkplain Worker#reportLoad reported load}.
  * When a worker fails, only its items move. An owned item moves only from a worker more than 10% above the mean, only
  * if that improves the balance, and only after its owner has stopped it. At most 16 such moves run at once.
+ *
+ * <p>No move for balance begins while a worker is suspected or draining. A change of the leader moves nothing, unless
+ * {@link WorkOptions#leaderReserve} upsets the balance.
  */
 public interface WorkGroup {
     /**

@@ -10,6 +10,20 @@ import java.util.concurrent.CompletionStage;
  * <p>If all workers have failed to start an item, the delay doubles from the fourth failure on, up to 30 s; a new
  * cluster leader counts from the start. If balancing had just moved the item there, the worker that failed is left out
  * of balancing for {@code restTime}.
+ *
+ * <p>Failures have these results:
+ *
+ * <ul>
+ *   <li><b>A node loses its session.</b> Its holds turn invalid, then {@code stop} is called. The worker joins again by
+ *       itself. If it does so before the old session ends, its items return to it with new holds.
+ *   <li><b>A node closes without a drain.</b> Its holds turn invalid, then {@code stop} is called. The items move once
+ *       the cluster frees them. {@code drain()} fails with {@code NodeClosedException}.
+ *   <li><b>{@code stop} throws, or its stage fails.</b> The failure is logged and the item is released.
+ *   <li><b>{@code stop} outlasts {@code stopTimeout}.</b> The hold is lost and the item is released, although the work
+ *       may still run.
+ *   <li><b>{@code start} blocks.</b> The item stays with the worker. Once it has to move, {@code stopTimeout} applies,
+ *       and {@code stop} follows when {@code start} returns.
+ * </ul>
  */
 public interface WorkHandler {
     /**

@@ -22,6 +22,9 @@ import net.javacrumbs.shedlock.support.LockException;
  * lockAtLeastFor} has passed, or until {@code lockAtMostFor} has passed. Expiry follows the wall clock of the cluster's
  * leader. Without a quorum, the methods throw ShedLock's {@code LockException} after the node's {@code proposeTimeout}.
  * They ignore interrupts, so that an interrupted task still unlocks.
+ *
+ * <p>A new leader with a different clock shifts the expiry. An attempt that takes {@code lockAtMostFor} or longer, and
+ * at least a second, does not get the lock. The cluster deletes the keys of expired locks.
  */
 public final class ZabLockProvider implements ExtensibleLockProvider {
     private final Coordination zab;

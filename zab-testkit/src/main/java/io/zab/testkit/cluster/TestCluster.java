@@ -58,6 +58,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Clusters are independent of each other, so tests may run in parallel.
  *
+ * <p>A library's object in a state or a result is compared by the following:
+ *
+ * <ul>
+ *   <li><b>Any {@code Map} or {@code Collection}, as in Kotlin, PCollections and fastutil.</b> Its contents.
+ *   <li><b>A protobuf message, a Jackson tree or a Roaring bitmap.</b> Its contents.
+ *   <li><b>Another collection of Guava, Vavr, Eclipse Collections, Commons Collections, HPPC, Trove, Bifurcan or
+ *       Scala.</b> Its contents, within the limits above. Order matters in a list, a queue or a stack, but not in a
+ *       map, a set or a multimap.
+ *   <li><b>A priority queue of fastutil, a counter map of Agrona, or an object of org.json.</b> Its size.
+ *   <li><b>Any other object with {@code equals}.</b> Its fields, or its {@code hashCode()} if they may hold caches.
+ *   <li><b>Any other object without {@code equals}, such as a Caffeine cache or an iterator.</b> Nothing, so a
+ *       difference is found only if it shows in a snapshot or a result.
+ * </ul>
+ *
+ * <p>Make a replicated task a record, or give it {@code equals} and {@code hashCode}, to have it compared.
+ *
  * @param <T> what the setup function returns for each node
  * @see ZabCluster
  */

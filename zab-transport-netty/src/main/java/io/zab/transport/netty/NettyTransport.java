@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. Pass
  * {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
+ *
+ * <p>With TLS, a node admits 224 connections that have not authenticated yet, and 168 per source address, so that all
+ * observers can connect at once from one address. A further one closes the oldest. With fixed voters, the limits are 64
+ * and 8, unless the node shares its port. Each such connection may send 64 KiB.
  */
 public final class NettyTransport implements Transport {
     private static final long HANDSHAKE_MILLIS = 2_000;
@@ -372,6 +376,24 @@ public final class NettyTransport implements Transport {
          *
          * <p>With {@link #tls}, all nodes use the same keys. Use a {@linkplain Tls#sharedKey shared key}, a
          * certificate that has a name for each cluster, or {@link Tls#withIdentity}.
+         *
+         * <p>Sharing has these effects:
+         *
+         * <ul>
+         *   <li><b>A peer calls a group that is not open.</b> The caller logs {@code no node of cluster} at INFO, and
+         *       its status has that reason.
+         *   <li><b>Such a caller retries.</b> It pauses for about 5 s, because each call costs a TLS handshake. A node
+         *       that opens calls its peers at once, so only observers wait for that pause.
+         *   <li><b>A new group forms.</b> The default {@code bootstrapWait} is 7 s instead of 2.5 s, to cover that
+         *       pause.
+         *   <li><b>One node closes or fails.</b> The port stays open, so fast release does not apply, and that node's
+         *       leases must expire.
+         *   <li><b>A connection fails before its {@code Hello}.</b> A random node of the port has received it, and
+         *       reports the error under its own cluster's name.
+         *   <li><b>You renew the certificate.</b> Any node may present it for any other, so it needs the names of all
+         *       open groups.
+         *   <li><b>Many peers call at once.</b> Each node has its own limits for unauthenticated connections.
+         * </ul>
          *
          * @return this builder
          */

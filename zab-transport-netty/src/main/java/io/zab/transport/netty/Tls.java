@@ -34,6 +34,18 @@ import javax.net.ssl.SSLContext;
  * pass the same test. Otherwise it keeps the old keys and reports the error in the log and in
  * {@link NettyTransport#security()}. Established links stay up, even past the expiry of a certificate, unless they
  * depend on a certificate that was removed from the trusted ones.
+ *
+ * <p><b>Files.</b> Key files are regular files of up to 4 MiB, also behind symbolic links. Certificates may be PEM, DER
+ * or PKCS#7, in any order, and may share one PEM file with the key; {@link #pem} lists the key types. The text may have
+ * any line ending or indentation, a byte order mark, UTF-16, and other text between the PEM blocks. A key that every
+ * user can read causes a warning. Changed files are used if they are the same 1 s later.
+ *
+ * <p><b>Expiry.</b> A node warns 30, 7 and 1 days before its certificate expires, but only in the last third of its
+ * lifetime, and again once it has expired.
+ *
+ * <p>A certificate file may hold earlier and later versions of the certificate and its intermediates, in any order. The
+ * node presents the valid chain that lasts longest, reports that chain's expiry, and switches when a later one becomes
+ * valid.
  */
 public final class Tls {
     private final KeySource source;
@@ -85,6 +97,8 @@ public final class Tls {
      * <p>Initialize the context with a trust manager for your own authority, because a context without one trusts every
      * authority in the JVM's default trust store. The transport cannot see what a context trusts, so links that depend
      * on a removed authority stay up until the node restarts.
+     *
+     * <p>For the same reason, the transport quotes the JDK's reason for an untrusted certificate.
      *
      * @param source called when a node starts, and every 10 seconds on a background thread; return another instance to
      *     replace the keys
