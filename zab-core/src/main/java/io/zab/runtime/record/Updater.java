@@ -44,6 +44,7 @@ final class Updater<S> implements Driver<S> {
     private final Timer timer;
     private final Proposer<S> proposer;
     private final Lane lane;
+    private final ReturningCallers returning = new ReturningCallers(System.nanoTime());
 
     /** The outcomes for the proposer, which receive the applied state. The commands and barriers in flight bound them. */
     private final Queue<Consumer<RecordState>> reports = new ConcurrentLinkedQueue<>();
@@ -77,7 +78,9 @@ final class Updater<S> implements Driver<S> {
             return ZabFuture.failed(refusal);
         }
         calls.offer(call);
-        worker.wake();
+        if (returning.onArrival()) {
+            worker.wake();
+        }
         return call.future();
     }
 
@@ -107,6 +110,7 @@ final class Updater<S> implements Driver<S> {
     private long step() {
         awaitsState = true;
         awaitsWins = true;
+        returning.endWait();
         int due = reports.size();
         RecordState head = machine.head(); // It includes all that those commands and barriers have reached.
         if (head == null) {
@@ -115,10 +119,16 @@ final class Updater<S> implements Driver<S> {
         for (; due > 0; due--) {
             reports.remove().accept(head);
         }
-        long wait = isServing() ? proposer.advance(head) : pause();
+        long wait = isServing() ? advance(head) : pause();
         awaitsState = proposer.awaitsTurn();
         awaitsWins = awaitsState || proposer.hasReturned() || calls.hasArrivals();
         return proposer.hasParked() ? Math.min(wait, checkParked()) : wait;
+    }
+
+    private long advance(RecordState head) {
+        boolean mayWait = calls.hasArrivals() && !proposer.awaitsTurn() && !proposer.hasReturned();
+        long wait = mayWait ? returning.beginWait(System.nanoTime()) : 0;
+        return wait > 0 ? wait : proposer.advance(head);
     }
 
     /** Without a leader the updates stay here, where they can be cancelled, and fail as not applied. */
@@ -187,6 +197,7 @@ final class Updater<S> implements Driver<S> {
         whenDone(host.propose(attempt.command(), 1, deadline, lane), (verdict, failure) -> {
             long took = System.nanoTime() - start;
             if (verdict == Verdict.WON) {
+                returning.onAnswer(attempt.runs().size(), took, start + took);
                 // Answering here saves a thread's wake-up, and does not wait for a slow function.
                 boolean parks = answerAll(attempt.runs());
                 reports.add(_ -> proposer.onWon(attempt, took));
