@@ -13,6 +13,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -32,12 +33,14 @@ final class ZabSeats {
     record Seats(NavigableMap<String, String> guests) {
         /** Returns the length of the guests that it has read. */
         int book(Book book) {
-            int read = book.scanned() == 0
-                    ? 0
-                    : guests.tailMap(book.seat()).values().stream()
-                            .limit(book.scanned())
-                            .mapToInt(String::length)
-                            .sum();
+            int read = 0;
+            if (book.scanned() > 0) {
+                // A stream would first count the whole tail of a TreeMap.
+                Iterator<String> next = guests.tailMap(book.seat()).values().iterator();
+                for (int left = book.scanned(); left > 0 && next.hasNext(); left--) {
+                    read += next.next().length();
+                }
+            }
             return read
                     + Objects.requireNonNullElse(guests.put(book.seat(), book.guest()), "")
                             .length();
