@@ -9,7 +9,7 @@ done
 
 # The site serves Mermaid itself, so that its pages load nothing from other hosts.
 mkdir -p target/mermaid
-(cd target/mermaid && tar -xzf "$(npm pack --silent mermaid@11.17.2)" package/dist/mermaid.min.js package/LICENSE)
+(cd target/mermaid && tar -xzf "$(npm pack --silent mermaid@13.0.0)" package/dist/mermaid.min.js package/LICENSE)
 
 mvn -q -Prelease -Dmaven.test.skip "$@" package
 mkdocs build -f site/mkdocs.yml
