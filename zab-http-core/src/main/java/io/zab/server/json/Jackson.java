@@ -1,18 +1,16 @@
 package io.zab.server.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.jr.ob.JSON;
-import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
-import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
-import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
-import com.fasterxml.jackson.jr.ob.api.ValueWriter;
-import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.jr.ob.JSON;
+import tools.jackson.jr.ob.JacksonJrExtension;
+import tools.jackson.jr.ob.api.ExtensionContext;
+import tools.jackson.jr.ob.api.ReaderWriterProvider;
+import tools.jackson.jr.ob.api.ValueWriter;
+import tools.jackson.jr.ob.impl.JSONWriter;
 
 /** Configures Jackson. It loads on first use, so a command that prints no JSON does not pay for it. */
 final class Jackson {
@@ -32,7 +30,7 @@ final class Jackson {
     private Jackson() {}
 
     private static JsonFactory factory() {
-        return new JsonFactoryBuilder()
+        return JsonFactory.builder()
                 // The output may go to a terminal that supports only ASCII.
                 .highestNonEscapedChar(127)
                 .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
@@ -50,7 +48,7 @@ final class Jackson {
         }
 
         @Override
-        public void writeValue(JSONWriter writer, JsonGenerator out, Object value) throws IOException {
+        public void writeValue(JSONWriter writer, JsonGenerator out, Object value) {
             if (Double.isFinite(((Number) value).doubleValue())) {
                 out.writeNumber(value.toString());
             } else {

@@ -1,11 +1,9 @@
 package io.zab.server.json;
 
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.util.ByteArrayBuilder;
 
 /** Builds and writes JSON values. */
 public final class Json {
@@ -50,11 +48,7 @@ public final class Json {
      *     object is written as its {@code toString()}
      */
     public static String write(@Nullable Object value) {
-        try {
-            return Jackson.MAPPER.asString(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Jackson.MAPPER.asString(value);
     }
 
     /** Like {@link #write}, but returns bytes and appends a line feed. */
@@ -63,8 +57,6 @@ public final class Json {
             Jackson.MAPPER.write(value, out);
             out.write('\n');
             return out.toByteArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

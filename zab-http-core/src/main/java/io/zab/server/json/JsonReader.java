@@ -1,14 +1,12 @@
 package io.zab.server.json;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.util.JsonParserDelegate;
 
 /** Parses JSON. Objects become maps, arrays become lists, integers {@code Long} and other numbers {@code Double}. */
 public final class JsonReader {
@@ -24,15 +22,13 @@ public final class JsonReader {
             try {
                 Object value = Jackson.MAPPER.anyFrom(parser);
                 if (parser.nextToken() != null) {
-                    throw new JsonParseException(parser, "unexpected text after the value");
+                    throw new StreamReadException(parser, "unexpected text after the value");
                 }
                 return value;
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 long at = parser.currentLocation().getCharOffset();
                 throw new IllegalArgumentException("Not JSON at character " + at + ": " + e.getOriginalMessage(), e);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -57,7 +53,7 @@ public final class JsonReader {
         }
 
         @Override
-        public NumberType getNumberType() throws IOException {
+        public NumberType getNumberType() {
             return hasToken(JsonToken.VALUE_NUMBER_INT) ? NumberType.LONG : NumberType.DOUBLE;
         }
     }

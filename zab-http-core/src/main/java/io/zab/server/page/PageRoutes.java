@@ -1,6 +1,5 @@
 package io.zab.server.page;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import tools.jackson.jr.ob.JSON;
 
 /** Serves the page at {@code /}, and its assets and data under {@code /live/}. */
 public final class PageRoutes implements RouteTable {
@@ -98,11 +98,7 @@ public final class PageRoutes implements RouteTable {
     }
 
     private static Response json(Record document) {
-        try {
-            return Response.bytes(200, "application/json", Mapper.RECORDS.asBytes(document));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Response.bytes(200, "application/json", Mapper.RECORDS.asBytes(document));
     }
 
     /** Loads Jackson on first use, which keeps it out of a node's start. */

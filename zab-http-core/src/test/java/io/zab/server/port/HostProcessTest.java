@@ -58,7 +58,7 @@ class HostProcessTest {
         assertThat(run("").lines().filter(line -> !line.contains("test-classes") && !line.contains("$$Lambda")))
                 .anyMatch(line -> line.contains(" io.zab.embedded.Zab "))
                 .filteredOn(line ->
-                        line.matches(".*] (io.zab.server|io.zab.micrometer|org.eclipse|io.micrometer|com.fasterxml).*"))
+                        line.matches(".*] (io.zab.server|io.zab.micrometer|org.eclipse|io.micrometer|tools.jackson).*"))
                 .isEmpty();
     }
 }
