@@ -58,7 +58,9 @@ final class UpgradeRequests {
 
     /** Call this after the mailbox is closed. */
     synchronized void close() {
-        List.copyOf(open).forEach(future -> complete(future, List.of("the node has stopped")));
+        for (ZabFuture<@Nullable Void> future : List.copyOf(open)) {
+            complete(future, List.of("the node has stopped"));
+        }
     }
 
     private synchronized void complete(ZabFuture<@Nullable Void> future, List<String> obstacles) {

@@ -197,21 +197,25 @@ final class Contents {
     }
 
     private void writeValue(@Nullable Object value) throws SQLException, IOException {
-        if (value == null) {
-            out.writeByte(Codes.SQLITE_NULL);
-        } else if (value instanceof LargeValues large) {
-            large.writeNext(out);
-        } else if (value instanceof Double real) {
-            out.writeByte(Codes.SQLITE_FLOAT);
-            out.writeDouble(real);
-        } else if (value instanceof Number integer) {
-            out.writeByte(Codes.SQLITE_INTEGER);
-            out.writeLong(integer.longValue());
-        } else {
-            byte[] bytes = value instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : (byte[]) value;
-            out.writeByte(value instanceof String ? Codes.SQLITE_TEXT : Codes.SQLITE_BLOB);
-            out.writeInt(bytes.length);
-            out.write(bytes);
+        switch (value) {
+            case null -> out.writeByte(Codes.SQLITE_NULL);
+            case LargeValues large -> large.writeNext(out);
+            case Double real -> {
+                out.writeByte(Codes.SQLITE_FLOAT);
+                out.writeDouble(real);
+            }
+            case Number integer -> {
+                out.writeByte(Codes.SQLITE_INTEGER);
+                out.writeLong(integer.longValue());
+            }
+            case String text -> writeBytes(Codes.SQLITE_TEXT, text.getBytes(StandardCharsets.UTF_8));
+            default -> writeBytes(Codes.SQLITE_BLOB, (byte[]) value);
         }
+    }
+
+    private void writeBytes(int type, byte[] bytes) throws IOException {
+        out.writeByte(type);
+        out.writeInt(bytes.length);
+        out.write(bytes);
     }
 }

@@ -139,7 +139,8 @@ final class Database implements AutoCloseable {
     void update(String sql, @Nullable Object... values) throws SQLException {
         CoreStatement statement = kept(sql);
         try {
-            connection.getDatabase().execute(statement, values.length == 0 ? null : values);
+            @Nullable Object @Nullable [] bound = values.length == 0 ? null : values;
+            connection.getDatabase().execute(statement, bound);
         } catch (SQLException e) {
             statement.pointer.close();
             throw e;

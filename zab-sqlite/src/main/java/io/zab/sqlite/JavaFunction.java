@@ -48,22 +48,16 @@ final class JavaFunction extends Function {
     }
 
     private void setResult(@Nullable Object value) throws SQLException {
-        if (value instanceof String text) {
-            result(text);
-        } else if (value instanceof Double || value instanceof Float) {
-            result(((Number) value).doubleValue());
-        } else if (value instanceof Long
-                || value instanceof Integer
-                || value instanceof Short
-                || value instanceof Byte) {
-            result(((Number) value).longValue());
-        } else if (value instanceof Boolean truth) {
-            result(truth ? 1 : 0);
-        } else if (value instanceof byte[] blob) {
-            result(blob);
-        } else if (value != null) {
-            throw new SQLException("A function returned a " + value.getClass().getName()
-                    + ". Return text, a primitive or a byte array");
+        switch (value) {
+            case null -> {}
+            case String text -> result(text);
+            case Double _, Float _ -> result(((Number) value).doubleValue());
+            case Long _, Integer _, Short _, Byte _ -> result(((Number) value).longValue());
+            case Boolean truth -> result(truth ? 1 : 0);
+            case byte[] blob -> result(blob);
+            default ->
+                throw new SQLException("A function returned a "
+                        + value.getClass().getName() + ". Return text, a primitive or a byte array");
         }
     }
 }

@@ -50,15 +50,19 @@ final class LogFunctions implements AutoCloseable {
 
         for (String name : TIME_FUNCTIONS) {
             Map<Integer, String> queries = new HashMap<>();
-            define(name, name.equals("timediff") ? 2 : -1, Function.FLAG_DETERMINISTIC, args -> {
-                replaceClock(name, args);
-                return calculate(
-                        queries.computeIfAbsent(
-                                args.size(),
-                                count -> "SELECT " + name + "(" + String.join(",", Collections.nCopies(count, "?"))
-                                        + ")"),
-                        args);
-            });
+            define(
+                    name,
+                    name.equals("timediff") ? 2 : -1,
+                    Function.FLAG_DETERMINISTIC,
+                    (List<@Nullable Object> args) -> {
+                        replaceClock(name, args);
+                        return calculate(
+                                queries.computeIfAbsent(
+                                        args.size(),
+                                        count -> "SELECT " + name + "("
+                                                + String.join(",", Collections.nCopies(count, "?")) + ")"),
+                                args);
+                    });
         }
         define("current_date", 0, 0, args -> now().substring(0, 10));
         define("current_time", 0, 0, args -> now().substring(11, 19));
@@ -75,7 +79,7 @@ final class LogFunctions implements AutoCloseable {
                 "randomblob",
                 1,
                 0,
-                args -> randomBytes(
+                (List<@Nullable Object> args) -> randomBytes(
                         calculate("SELECT CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
         define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
         for (String name : UNBOUNDED) {
@@ -83,14 +87,18 @@ final class LogFunctions implements AutoCloseable {
                 throw SqlRules.refusal(name + "()", "it could exhaust every node's memory. Use printf()");
             });
         }
-        define("rightstr", 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, args -> {
-            if (args.getFirst() != null
-                    && calculate("SELECT CAST(?2 AS INTEGER)", args) instanceof Number length
-                    && length.intValue() < 0) {
-                throw SqlRules.refusal("rightstr() with the length " + length, "it is negative. Use substr()");
-            }
-            return calculate("SELECT rightstr(?, ?)", args);
-        });
+        define(
+                "rightstr",
+                2,
+                Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS,
+                (List<@Nullable Object> args) -> {
+                    if (args.getFirst() != null
+                            && calculate("SELECT CAST(?2 AS INTEGER)", args) instanceof Number length
+                            && length.intValue() < 0) {
+                        throw SqlRules.refusal("rightstr() with the length " + length, "it is negative. Use substr()");
+                    }
+                    return calculate("SELECT rightstr(?, ?)", args);
+                });
         for (String name : REFUSED) {
             define(name, -1, 0, args -> {
                 throw SqlRules.refusal(name + "()", "it may differ between nodes. Use it only in a query");

@@ -147,7 +147,7 @@ public final class Simulation<M extends StateMachine> {
     }
 
     private SimulationReport run(long from, long to, @Nullable Duration atMost, Runs worlds, AtomicLong transactions) {
-        AtomicReference<Failure> first = new AtomicReference<>();
+        AtomicReference<@Nullable Failure> first = new AtomicReference<>();
         Campaign campaign = new Campaign(worlds, settings.plan(from), to, atMost, (plan, world, failure) -> {
             worlds.close();
             if (failure != null) {

@@ -41,7 +41,7 @@ public final class OnlineBackups {
     /** Admits the read that captures the view, like any other read. */
     public interface Admission {
         /** Returns the read's future. The message of a rejection starts with {@code prefix}. */
-        CompletableFuture<@Nullable View> admit(PendingRead<@Nullable View> read, String prefix);
+        <T extends @Nullable Object> CompletableFuture<T> admit(PendingRead<T> read, String prefix);
     }
 
     private final Applier applier;

@@ -474,29 +474,33 @@ public final class MountTable {
     }
 
     private void restore(int format, DataInputStream in, SnapshotSection.Source again, int kept) throws IOException {
-        if (format == 1) {
-            application.restoreKinds(List.of());
-            countSnapshot(0, in.available() > 0);
-            restoreApplication("", in, again, layoutsInFile);
-        } else if (format == DeferredReplay.SNAPSHOT_FORMAT) {
-            // It starts a cluster's history, so no node has earlier state. Transactions would not replace such state.
-            if (application.isUsed() || !active.isEmpty()) {
-                throw new IOException("a salvaged backup needs empty state machines, which a restart provides");
+        switch (format) {
+            case 1 -> {
+                application.restoreKinds(List.of());
+                countSnapshot(0, in.available() > 0);
+                restoreApplication("", in, again, layoutsInFile);
             }
-            DeferredReplay.restore(this, in, again);
-        } else if (format == SkippedState.SNAPSHOT_FORMAT) {
-            skipped.restore(in);
-            restore(
-                    2,
-                    in,
-                    () -> {
-                        DataInputStream sections = again.open();
-                        MountVersion.readAll(sections);
-                        return sections;
-                    },
-                    kept);
-        } else {
-            restoreSections(in, again, kept);
+            case DeferredReplay.SNAPSHOT_FORMAT -> {
+                // It starts a cluster's history, so no node has earlier state. Transactions would not replace such
+                // state.
+                if (application.isUsed() || !active.isEmpty()) {
+                    throw new IOException("a salvaged backup needs empty state machines, which a restart provides");
+                }
+                DeferredReplay.restore(this, in, again);
+            }
+            case SkippedState.SNAPSHOT_FORMAT -> {
+                skipped.restore(in);
+                restore(
+                        2,
+                        in,
+                        () -> {
+                            DataInputStream sections = again.open();
+                            MountVersion.readAll(sections);
+                            return sections;
+                        },
+                        kept);
+            }
+            default -> restoreSections(in, again, kept);
         }
     }
 

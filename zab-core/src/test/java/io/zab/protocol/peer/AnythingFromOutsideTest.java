@@ -367,18 +367,18 @@ class AnythingFromOutsideTest {
                 return;
             }
             ReadOp op = peer.reads.firstEntry().getValue();
-            if (op instanceof ReadOp.OpenSnapshot) {
-                peer.answer(new ReadResult.SnapshotOpened(HistoryTest.header("2:2", 3), 10));
-            } else if (op instanceof ReadOp.ReadSnapshot) {
-                peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("01234")));
-            } else if (op instanceof ReadOp.ReadLog read) {
-                Zxid after = read.after();
-                peer.answer(new ReadResult.Batches(List.of(
-                        after.epoch() == 0
-                                ? HistoryTest.forming("0:0", "1:0", 3)
-                                : batch(after.toString(), after.plus(1).toString(), "x"))));
-            } else {
-                peer.answer(new ReadResult.Unavailable("closed"));
+            switch (op) {
+                case ReadOp.OpenSnapshot _ ->
+                    peer.answer(new ReadResult.SnapshotOpened(HistoryTest.header("2:2", 3), 10));
+                case ReadOp.ReadSnapshot _ -> peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("01234")));
+                case ReadOp.ReadLog read -> {
+                    Zxid after = read.after();
+                    peer.answer(new ReadResult.Batches(List.of(
+                            after.epoch() == 0
+                                    ? HistoryTest.forming("0:0", "1:0", 3)
+                                    : batch(after.toString(), after.plus(1).toString(), "x"))));
+                }
+                default -> peer.answer(new ReadResult.Unavailable("closed"));
             }
         }
 

@@ -87,20 +87,20 @@ public final class CodecTranscript implements BiFunction<Class<?>, Long, List<St
     /** Unlike {@code toString}, this shows the content of arrays and the class of collections. */
     private static String describe(Object value) throws ReflectiveOperationException {
         List<Object> parts = new ArrayList<>();
-        if (value instanceof Record) {
-            for (RecordComponent component : value.getClass().getRecordComponents()) {
-                Method accessor = component.getAccessor();
-                accessor.setAccessible(true);
-                parts.add(accessor.invoke(value));
+        switch (value) {
+            case Record _ -> {
+                for (RecordComponent component : value.getClass().getRecordComponents()) {
+                    Method accessor = component.getAccessor();
+                    accessor.setAccessible(true);
+                    parts.add(accessor.invoke(value));
+                }
             }
-        } else if (value instanceof Map<?, ?> map) {
-            map.forEach((key, entry) -> parts.add(List.of(key, entry)));
-        } else if (value instanceof Collection<?> collection) {
-            parts.addAll(collection);
-        } else if (value instanceof Optional<?> optional) {
-            optional.ifPresent(parts::add);
-        } else {
-            return value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : value.toString();
+            case Map<?, ?> map -> map.forEach((key, entry) -> parts.add(List.of(key, entry)));
+            case Collection<?> collection -> parts.addAll(collection);
+            case Optional<?> optional -> optional.ifPresent(parts::add);
+            default -> {
+                return value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : value.toString();
+            }
         }
         List<String> described = new ArrayList<>();
         for (Object part : parts) {

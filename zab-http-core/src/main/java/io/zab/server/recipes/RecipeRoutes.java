@@ -174,22 +174,15 @@ public final class RecipeRoutes implements RouteTable {
 
     /** Returns the HTTP status for a rejection by the recipes, or 0 to leave the mapping to {@link Response}. */
     private static int notAppliedStatus(Throwable cause) {
-        if (cause instanceof Rejection rejection) {
-            return rejection.status();
-        }
-        if (cause instanceof RefusedException refused) {
-            return refused.status();
-        }
-        if (cause instanceof IllegalArgumentException) {
-            return 400;
-        }
-        if (cause instanceof NameConflictException) {
-            return 409;
-        }
-        if (cause instanceof LimitExceededException) {
-            return 507;
-        }
-        return cause instanceof SessionLostException ? 503 : 0;
+        return switch (cause) {
+            case Rejection rejection -> rejection.status();
+            case RefusedException refused -> refused.status();
+            case IllegalArgumentException _ -> 400;
+            case NameConflictException _ -> 409;
+            case LimitExceededException _ -> 507;
+            case SessionLostException _ -> 503;
+            default -> 0;
+        };
     }
 
     private static Response error(int status, String message, @Nullable String outcome) {

@@ -93,25 +93,22 @@ public final class Say {
 
     /** Returns a hash that is the same in every JVM. */
     static long hash(Message message) {
-        if (message instanceof Message.Records m) {
-            return Mix.in(
-                    Mix.in(
-                            Mix.in(1, m.session()),
-                            m.batch() == null ? -1 : m.batch().last().value()),
-                    m.commit().value());
-        } else if (message instanceof Message.Ack m) {
-            return Mix.in(Mix.in(2, m.session()), m.durable().value());
-        } else if (message instanceof Message.Heartbeat m) {
-            return Mix.in(Mix.in(3, m.sequence()), m.commit().value());
-        } else if (message instanceof Message.HeartbeatAck m) {
-            return Mix.in(4, m.sequence());
-        } else if (message instanceof Message.LinkPing m) {
-            return Mix.in(5, m.heard().size());
-        } else if (message instanceof Message.TimedPing m) {
-            return Mix.in(Mix.in(7, m.heard().size()), m.clean().size());
-        } else if (message instanceof Message.Forward m) {
-            return Mix.in(6, m.requests().count());
-        }
-        return message(message).hashCode();
+        return switch (message) {
+            case Message.Records m ->
+                Mix.in(
+                        Mix.in(
+                                Mix.in(1, m.session()),
+                                m.batch() == null ? -1 : m.batch().last().value()),
+                        m.commit().value());
+            case Message.Ack m -> Mix.in(Mix.in(2, m.session()), m.durable().value());
+            case Message.Heartbeat m ->
+                Mix.in(Mix.in(3, m.sequence()), m.commit().value());
+            case Message.HeartbeatAck m -> Mix.in(4, m.sequence());
+            case Message.LinkPing m -> Mix.in(5, m.heard().size());
+            case Message.TimedPing m ->
+                Mix.in(Mix.in(7, m.heard().size()), m.clean().size());
+            case Message.Forward m -> Mix.in(6, m.requests().count());
+            default -> message(message).hashCode();
+        };
     }
 }

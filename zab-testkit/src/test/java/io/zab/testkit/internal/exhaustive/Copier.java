@@ -126,20 +126,17 @@ final class Copier {
     }
 
     private Object collection(Collection<?> from) {
-        if (from instanceof SortedSet<?> set) {
-            return new TreeSet<>(set);
-        } else if (from instanceof ArrayDeque<?>) {
-            return elements(from, new ArrayDeque<>(from.size() + 1));
-        } else if (from instanceof LinkedHashSet<?>) {
-            return elements(from, new LinkedHashSet<>());
-        } else if (from instanceof HashSet<?>) {
-            return elements(from, new HashSet<>());
-        } else if (from instanceof ArrayList<?>) {
-            return elements(from, new ArrayList<>(from.size()));
-        } else if (from instanceof List<?>) {
-            return unmodifiable(from);
-        }
-        throw new IllegalStateException("No copy rule for " + from.getClass().getName());
+        return switch (from) {
+            case SortedSet<?> set -> new TreeSet<>(set);
+            case ArrayDeque<?> _ -> elements(from, new ArrayDeque<>(from.size() + 1));
+            case LinkedHashSet<?> _ -> elements(from, new LinkedHashSet<>());
+            case HashSet<?> _ -> elements(from, new HashSet<>());
+            case ArrayList<?> _ -> elements(from, new ArrayList<>(from.size()));
+            case List<?> _ -> unmodifiable(from);
+            default ->
+                throw new IllegalStateException(
+                        "No copy rule for " + from.getClass().getName());
+        };
     }
 
     private Object elements(Collection<?> from, Collection<Object> to) {
@@ -163,17 +160,14 @@ final class Copier {
 
     @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private Object map(Map<?, ?> from) {
-        Map<Object, Object> to;
-        if (from instanceof SortedMap<?, ?>) {
-            to = new TreeMap<>(from);
-        } else if (from instanceof LinkedHashMap<?, ?>) {
-            to = new LinkedHashMap<>(from);
-        } else if (from instanceof HashMap<?, ?>) {
-            to = new HashMap<>(from);
-        } else {
-            throw new IllegalStateException(
-                    "No copy rule for " + from.getClass().getName());
-        }
+        Map<Object, Object> to = switch (from) {
+            case SortedMap<?, ?> _ -> new TreeMap<>(from);
+            case LinkedHashMap<?, ?> _ -> new LinkedHashMap<>(from);
+            case HashMap<?, ?> _ -> new HashMap<>(from);
+            default ->
+                throw new IllegalStateException(
+                        "No copy rule for " + from.getClass().getName());
+        };
         to.replaceAll((key, value) -> {
             if (copyOf(key) != key) {
                 throw new IllegalStateException("Cannot copy a map with a mutable key: " + key);

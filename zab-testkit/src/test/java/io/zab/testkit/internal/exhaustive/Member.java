@@ -170,24 +170,26 @@ final class Member implements Effects, Applier.Sink {
     // ---- Steps
 
     void step(Input input) {
-        if (input instanceof Input.Crash crash) {
-            log.crash(crash.kept());
-            end(false);
-            return;
-        } else if (input instanceof Input.Wipe) {
-            directories++;
-            log = new ValueLog(TransitionSystem.storage(id, directories));
-            end(true);
-            return;
-        } else if (input instanceof Input.Start) {
-            begin();
-        } else if (input instanceof Input.Timeout) {
-            advanceTime();
-        } else {
-            clock += input instanceof Input.Pass pass ? pass.nanos() : 0;
-            peer().tick(clock, TransitionSystem.WALL_MILLIS);
-            feed(input);
-            peer().endOfInput();
+        switch (input) {
+            case Input.Crash crash -> {
+                log.crash(crash.kept());
+                end(false);
+                return;
+            }
+            case Input.Wipe _ -> {
+                directories++;
+                log = new ValueLog(TransitionSystem.storage(id, directories));
+                end(true);
+                return;
+            }
+            case Input.Start _ -> begin();
+            case Input.Timeout _ -> advanceTime();
+            default -> {
+                clock += input instanceof Input.Pass pass ? pass.nanos() : 0;
+                peer().tick(clock, TransitionSystem.WALL_MILLIS);
+                feed(input);
+                peer().endOfInput();
+            }
         }
         work();
         events.add(new Event.Says(peer().status()));

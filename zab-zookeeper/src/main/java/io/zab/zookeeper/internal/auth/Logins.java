@@ -141,19 +141,23 @@ public final class Logins {
     private void answer(Callback[] callbacks) throws SaslException {
         String password = null;
         for (Callback callback : callbacks) {
-            if (callback instanceof NameCallback name) {
-                password = credentials.saslPasswords().get(name.getDefaultName());
-                name.setName(name.getDefaultName());
-            } else if (callback instanceof PasswordCallback answer) {
-                if (password == null) {
-                    throw new SaslException("unknown user");
+            switch (callback) {
+                case NameCallback name -> {
+                    password = credentials.saslPasswords().get(name.getDefaultName());
+                    name.setName(name.getDefaultName());
                 }
-                answer.setPassword(password.toCharArray());
-            } else if (callback instanceof RealmCallback realm) {
-                realm.setText(realm.getDefaultText());
-            } else if (callback instanceof AuthorizeCallback authorize) {
-                // A user may act only under its own name.
-                authorize.setAuthorized(authorize.getAuthenticationID().equals(authorize.getAuthorizationID()));
+                case PasswordCallback answer -> {
+                    if (password == null) {
+                        throw new SaslException("unknown user");
+                    }
+                    answer.setPassword(password.toCharArray());
+                }
+                case RealmCallback realm -> realm.setText(realm.getDefaultText());
+                case AuthorizeCallback authorize -> {
+                    // A user may act only under its own name.
+                    authorize.setAuthorized(authorize.getAuthenticationID().equals(authorize.getAuthorizationID()));
+                }
+                default -> {}
             }
         }
     }

@@ -15,20 +15,15 @@ final class CommitNeedsAQuorum extends Predicate {
 
     @Override
     public void send(ModelPeer from, PeerId to, Message message) {
-        if (message instanceof Message.Records records) {
-            claim(from, records.commit(), message);
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            claim(from, heartbeat.commit(), message);
-        } else if (message instanceof Message.HandOver transferLeadership) {
-            claim(from, transferLeadership.commit(), message);
-        } else if (message instanceof Message.ReadIndexReply reply) {
-            claim(from, reply.point(), message);
-        } else if (message instanceof Message.UpToDate upToDate) {
-            claim(from, upToDate.commit(), message);
-        } else if (message instanceof Message.Notify notify) {
-            claim(from, notify.knownCommit().zxid(), message);
-        } else if (message instanceof Message.AckEpoch ack) {
-            ack.commits().forEach(commit -> claim(from, commit.zxid(), message));
+        switch (message) {
+            case Message.Records records -> claim(from, records.commit(), message);
+            case Message.Heartbeat heartbeat -> claim(from, heartbeat.commit(), message);
+            case Message.HandOver transferLeadership -> claim(from, transferLeadership.commit(), message);
+            case Message.ReadIndexReply reply -> claim(from, reply.point(), message);
+            case Message.UpToDate upToDate -> claim(from, upToDate.commit(), message);
+            case Message.Notify notify -> claim(from, notify.knownCommit().zxid(), message);
+            case Message.AckEpoch ack -> ack.commits().forEach(commit -> claim(from, commit.zxid(), message));
+            default -> {}
         }
     }
 

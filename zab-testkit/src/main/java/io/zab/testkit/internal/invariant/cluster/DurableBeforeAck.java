@@ -17,14 +17,12 @@ final class DurableBeforeAck extends Predicate {
 
     @Override
     public void send(ModelPeer from, PeerId to, Message message) {
-        if (message instanceof Message.Ack ack) {
-            check(from, ack.durable(), message);
-        } else if (message instanceof Message.AckEpoch ack) {
-            check(from, ack.range().last(), message);
-        } else if (message instanceof Message.Pull pull) {
-            check(from, pull.range().last(), message);
-        } else if (message instanceof Message.Notify notify) {
-            check(from, notify.own().last(), message);
+        switch (message) {
+            case Message.Ack ack -> check(from, ack.durable(), message);
+            case Message.AckEpoch ack -> check(from, ack.range().last(), message);
+            case Message.Pull pull -> check(from, pull.range().last(), message);
+            case Message.Notify notify -> check(from, notify.own().last(), message);
+            default -> {}
         }
     }
 

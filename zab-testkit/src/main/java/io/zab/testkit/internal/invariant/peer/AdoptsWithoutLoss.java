@@ -120,18 +120,13 @@ final class AdoptsWithoutLoss extends PeerInvariant {
     }
 
     private static Zxid commitIn(Message message) {
-        if (message instanceof Message.Records records) {
-            return records.commit();
-        }
-        if (message instanceof Message.Heartbeat heartbeat) {
-            return heartbeat.commit();
-        }
-        if (message instanceof Message.UpToDate upToDate) {
-            return upToDate.commit();
-        }
-        if (message instanceof Message.HandOver transferLeadership) {
-            return transferLeadership.commit();
-        }
-        return message instanceof Message.ReadIndexReply reply ? reply.point() : Zxid.NONE;
+        return switch (message) {
+            case Message.Records records -> records.commit();
+            case Message.Heartbeat heartbeat -> heartbeat.commit();
+            case Message.UpToDate upToDate -> upToDate.commit();
+            case Message.HandOver transfer -> transfer.commit();
+            case Message.ReadIndexReply reply -> reply.point();
+            default -> Zxid.NONE;
+        };
     }
 }

@@ -51,18 +51,21 @@ final class ClosesAfterTransfer extends PeerInvariant {
 
     @Override
     void onMark(Mark mark) {
-        if (mark == Mark.LEFT_WITHOUT_WAITING_ON) {
-            if (requestedAt == null || state.clock - requestedAt < WAITS_NANOS) {
-                throw broken("leaves on a timeout before one second has passed");
+        switch (mark) {
+            case LEFT_WITHOUT_WAITING_ON -> {
+                if (requestedAt == null || state.clock - requestedAt < WAITS_NANOS) {
+                    throw broken("leaves on a timeout before one second has passed");
+                }
+                mayClose = true;
             }
-            mayClose = true;
-        } else if (mark == Mark.LEFT_WITHOUT_A_QUORUM) {
-            if (surelyReachesAQuorum()) {
-                throw broken("leaves for lack of a quorum, but is connected to %s", state.links);
+            case LEFT_WITHOUT_A_QUORUM -> {
+                if (surelyReachesAQuorum()) {
+                    throw broken("leaves for lack of a quorum, but is connected to %s", state.links);
+                }
+                mayClose = true;
             }
-            mayClose = true;
-        } else if (mark == Mark.LEFT_TO_A_SUCCESSOR) {
-            checkClose();
+            case LEFT_TO_A_SUCCESSOR -> checkClose();
+            default -> {}
         }
     }
 
