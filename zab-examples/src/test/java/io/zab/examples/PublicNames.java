@@ -114,7 +114,7 @@ public final class PublicNames implements AutoCloseable {
         SortedSet<String> found = new TreeSet<>();
         for (String path : candidates) {
             // No route supports this method, so the node executes nothing and lists the methods that it allows.
-            HttpURLConnection response = request("OPTIONS", path.replaceAll("\\{\\w+}", "1"));
+            HttpURLConnection response = request("TRACE", path.replaceAll("\\{\\w+}", "1"));
             if (response.getResponseCode() == HttpURLConnection.HTTP_BAD_METHOD) {
                 for (String method : response.getHeaderField("Allow").split(", ")) {
                     found.add(method + " " + path);

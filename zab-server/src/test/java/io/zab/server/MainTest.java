@@ -258,7 +258,7 @@ class MainTest {
     void noQuorumInTimeExitsWithThree() {
         node.failWith(new DeadlinePassedException("no leader"));
         assertThat(run("put", "--timeout", "100", "--server", url, "a", "one")).isEqualTo(3);
-        assertThat(err()).contains("no leader").contains("Not applied");
+        assertThat(err()).contains("no leader").contains("Not done");
         assertThat(run("get", "--timeout", "100", "--server", url, "a")).isEqualTo(3);
         node.failWith(new OutcomeUnknownException("sent to the leader"));
         assertThat(run("put", "--timeout", "100", "--server", url, "a", "one")).isEqualTo(3);
