@@ -178,7 +178,6 @@ class PortLimitsTest {
             strings = {
                 "",
                 "GET /health/live HTTP/1.1\r\nX-Slow: ",
-                "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n",
                 "GET /health/live HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nhalf",
                 "GET /metrics HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n",
                 "PUT /secret HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nhalf"
@@ -200,6 +199,18 @@ class PortLimitsTest {
         answer.complete(Response.json(200, "done"));
         assertThat(clients.get(1).read().status()).isEqualTo(200);
         assertThat(clients.get(2).read().status()).isEqualTo(200);
+    }
+
+    /** At the limit, a response ends its own connection, so the oldest one may stay. */
+    @Test
+    void keepAliveClientsWithoutATokenLeaveRoomForProbesAndMembers() throws IOException {
+        RawClient member = connect();
+        member.ask("GET /a", TOKEN);
+
+        flood("GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n");
+
+        assertThat(probe()).isEqualTo(200);
+        assertThat(member.ask("GET /a", TOKEN).status()).isEqualTo(200);
     }
 
     @Test
