@@ -84,6 +84,11 @@ public final class FakeStore implements Store {
     }
 
     @Override
+    public OutputStream writeSnapshot(SnapshotHeader header, int format) throws IOException {
+        return writeSnapshot(header);
+    }
+
+    @Override
     public OutputStream writeSnapshot(SnapshotHeader header) throws IOException {
         call("write " + header.zxid());
         return new OutputStream() {

@@ -74,6 +74,12 @@ public final class SnapshotSection {
                 snapshot.write(bytes, offset, length);
             }
         }
+
+        /** A slow view that flushes learns here that it is cancelled. */
+        @Override
+        public void flush() throws IOException {
+            snapshot.flush();
+        }
     }
 
     /** Opens another stream on the snapshot that is being restored. */

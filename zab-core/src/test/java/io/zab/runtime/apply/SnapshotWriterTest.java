@@ -210,12 +210,21 @@ class SnapshotWriterTest {
         assertDiscarded();
     }
 
-    /** Closing a wrapper such as a PrintStream also closes the underlying stream. */
+    /** Closing a wrapper such as a PrintStream also closes the section's stream, which only flushes. */
     @Test
-    void discardsSnapshotIfApplicationWritesAfterClosing() throws Exception {
-        writesOn = true;
+    void keepsWhatApplicationWritesAfterClosing() throws Exception {
+        store.usableBytes = 1 << 30;
         write();
-        assertDiscarded();
+        long withoutMore = (1 << 30) - store.usableBytes;
+        store.usableBytes = 1 << 30;
+        writesOn = true;
+
+        write();
+
+        assertThat(protocol.poll()).hasSize(2);
+        assertThat((1 << 30) - store.usableBytes)
+                .as("one more chunk, with its length and the number")
+                .isEqualTo(withoutMore + 2 * Integer.BYTES);
     }
 
     /** The reserve is for the log, because a full disk would stop the node. */
