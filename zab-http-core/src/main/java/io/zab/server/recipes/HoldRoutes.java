@@ -1,9 +1,9 @@
 package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.node.console.ActionNames;
 import io.zab.recipes.internal.node.console.OperatorAction;
-import io.zab.recipes.internal.state.lock.LingeringHolds.Linger;
 import io.zab.recipes.lock.Holder;
 import io.zab.server.http.Need;
 import io.zab.server.json.Json;

@@ -11,6 +11,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeProcess;
@@ -289,8 +290,7 @@ public final class Listings {
     }
 
     private Map<String, @Nullable Object> withToken(Map<String, @Nullable Object> row, String name, long token) {
-        LingeringHolds.Linger linger =
-                process.callLocked(() -> node.parts().locks().lingerOf(name, token));
+        Linger linger = process.callLocked(() -> node.parts().locks().lingerOf(name, token));
         row.put("lingering", linger.begun());
         row.put("lingerMillis", linger.millis());
         return withLarge(row, "token", token);

@@ -9,6 +9,7 @@ import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.format.command.RetryCommand;
 import io.zab.recipes.internal.node.RecipeNode;
@@ -163,7 +164,7 @@ public final class Operations {
                         ActionNames.of(OperatorAction.RELEASE, name, token),
                         onAnyKind(kinds(name), lock -> lock.forceRelease(token)))
                 .thenApply(ended -> {
-                    var linger = engine.process()
+                    Linger linger = engine.process()
                             .callLocked(() -> node.parts().locks().lingerOf(name, token));
                     return new Release(ended, linger.begun() ? linger.millis() : 0);
                 });

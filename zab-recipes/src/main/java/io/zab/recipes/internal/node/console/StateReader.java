@@ -4,11 +4,11 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.state.lock.LingeringHolds;
 import io.zab.recipes.lock.Holder;
 import io.zab.recipes.work.Assignment;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class StateReader {
         return all(new Query.DeadLetters(queue, afterId, max), View.Dead.class).toList();
     }
 
-    public LingeringHolds.Linger lingerOf(String name, long token) {
+    public Linger lingerOf(String name, long token) {
         return node.process().callLocked(() -> node.parts().locks().lingerOf(name, token));
     }
 

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.format.config.Version;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -20,16 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class LingeringHolds {
     /** @param peer the proposer that had the hold */
     public record Row(int peer, long token, long grantedAt) {}
-
-    /**
-     * How a hold keeps its lock taken after its end.
-     *
-     * @param begun whether the hold has ended and lingers
-     * @param millis the whole time, which for a current hold follows a forced release; 0 if it does not linger
-     */
-    public record Linger(boolean begun, long millis) {
-        static final Linger NONE = new Linger(false, 0);
-    }
 
     /** A row needs no charge, because its marker has one. */
     final Table<String, Row> table = new Table<>(Codec.strings(), Codec.records(Row.class), (name, row) -> 0)

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
@@ -90,8 +91,8 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     }
 
     /** @param token that of a hold which {@link #holders} lists or has listed */
-    public LingeringHolds.Linger lingerOf(String name, long token) {
-        return kindOf(name) == Kind.LOCK ? lingering.lingerOf(name, token) : LingeringHolds.Linger.NONE;
+    public Linger lingerOf(String name, long token) {
+        return kindOf(name) == Kind.LOCK ? lingering.lingerOf(name, token) : Linger.NONE;
     }
 
     /** Returns whether a request has held the lock since before this zxid. */
