@@ -1,5 +1,5 @@
 // Sends the operator's requests, and reports one outcome for each action: done, not done, or unknown.
-import {byId, element} from './dom.js';
+import {byId, copies, element} from './dom.js';
 import {authorization} from './token.js';
 
 const READ_MILLIS = 5000;
@@ -60,7 +60,7 @@ export function report(tone, ...text) {
   const rewrite = (newTone, ...newText) => {
     line.dataset.tone = newTone;
     line.dataset.until = {WAITING: Infinity, GOOD: 0}[newTone] ?? performance.now() + FAILURE_MILLIS;
-    line.replaceChildren(...newText);
+    line.replaceChildren(...copies(newText));
     return line.textContent;
   };
   [...byId('console-result').children].filter(old => Number(old.dataset.until) < performance.now()).forEach(old => old.remove());

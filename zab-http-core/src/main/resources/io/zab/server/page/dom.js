@@ -11,6 +11,9 @@ export function element(tag, className, ...children) {
   return created;
 }
 
+/** A node can be in only one place, so text that is shown more than once needs copies. */
+export const copies = parts => parts.map(part => part.cloneNode?.(true) ?? part);
+
 export function table(headings, rows) {
   const row = (tag, cells) => element('tr', '', ...cells.map(cell => element(tag, '', ...[cell].flat())));
   return element('table', '',
@@ -40,13 +43,25 @@ const actsOnce = target => target.matches('button:not(#previous, #next)');
 
 // The second half of a double click may hit another button, because the first has changed the page. So these listeners
 // compare times and positions, and not buttons.
+const isRepeated = event => event.detail > 1
+  || (lastClick !== null && event.timeStamp - lastClick.at < DOUBLE_MILLIS && isNear(lastClick, positionOf(event)));
+
+/** Such a click must not move the focus, select text or follow a link in whatever the button has opened. */
+const repeatsPress = event => lastClick?.pressed && isRepeated(event);
+
+addEventListener('mousedown', event => {
+  if (repeatsPress(event)) {
+    event.preventDefault();
+  }
+}, {capture: true});
+
 addEventListener('click', event => {
-  const {x, y} = positionOf(event);
-  const soon = lastClick !== null && event.timeStamp - lastClick.at < DOUBLE_MILLIS && isNear(lastClick, {x, y});
-  if ((soon || event.detail > 1) && actsOnce(event.target)) {
+  if (repeatsPress(event) || (isRepeated(event) && actsOnce(event.target))) {
+    event.preventDefault();
     event.stopPropagation();
   } else {
-    lastClick = {x, y, at: event.timeStamp};
+    const {x, y} = positionOf(event);
+    lastClick = {x, y, at: event.timeStamp, pressed: actsOnce(event.target)};
   }
 }, {capture: true});
 

@@ -1,6 +1,6 @@
 // The console's lists: their columns, and the actions on each row.
 import {showDialog} from './dialog.js';
-import {byId, count, duration, element, exact, name, plural} from './dom.js';
+import {byId, copies, count, duration, element, exact, name, plural} from './dom.js';
 import {limitGauge, memory, quotaGauge} from './memory.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
@@ -62,9 +62,9 @@ function jobState(job) {
 export function createViews({read, send, control}) {
   const direct = (label, action, what, parameters) => control(label, action, () => send(action, parameters, {what}));
 
-  /** The question and the outcome name the action with the same words. A node can be in only one place, so the title has copies. */
+  /** The question and the outcome name the action with the same words. */
   function ask(verb, action, description, content, parameters, destroys) {
-    const [start, ...rest] = description.what.map(part => part.cloneNode?.(true) ?? part);
+    const [start, ...rest] = copies(description.what);
     showDialog([start[0].toUpperCase() + start.slice(1), ...rest, '?'], content,
         {verb, destroys, action: () => send(action, parameters, description)});
   }

@@ -77,6 +77,38 @@ class ConsoleInputTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void doubleClickOnChangeLeavesTheFocusInTheField(boolean counted) throws Exception {
+        cluster.zab.config().as(Codec.strings()).put("limit", "low").get();
+        browser.open(cluster.url("#settings?"));
+
+        browser.doubleClick("tr [data-operation=set]", APART, counted, until("dialog", "Change limit"));
+
+        browser.press(Keys.END + "er");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result", "Done: change setting limit.");
+        assertThat(cluster.zab.config().get("limit").get().orElseThrow().value(Codec.strings()))
+                .isEqualTo("lower");
+    }
+
+    @Test
+    void repeatedFailureLeavesTheNameInTheEarlierResult() throws Exception {
+        cluster.zab.job("report", MONTHLY).pause().get();
+        browser.open(cluster.url("#jobs?"));
+        browser.awaitText("#console-range", "1 of 1");
+        cluster.down = true;
+        // The page removes a failure after some seconds of this clock.
+        browser.run("performance.now = () => 0");
+
+        browser.click("[data-operation=resume]");
+        browser.awaitText("#console-result", "Outcome unknown");
+        browser.click("[data-operation=resume]");
+
+        assertThat(browser.await("#console-result p", lines -> lines.size() == 2))
+                .allMatch(line -> line.contains("resume job report"));
+    }
+
     @Test
     void heldEnterActsOnceAndTheFocusMovesToTheNextRow() throws Exception {
         var queue = ConsoleData.bury(cluster.zab, "mails", Codec.strings(), List.of("a", "b", "c"), "Timeout");
