@@ -1270,6 +1270,7 @@ components:
       properties:
         error: {type: string}
         outcome: {type: string}
+        lasting: {type: boolean, description: The node refuses writes until its storage is repaired.}
         id: {type: integer, description: The node that answered.}
         leader: {type: [integer, 'null']}
         zxid: {type: [string, 'null']}
@@ -1316,6 +1317,7 @@ components:
         diskUsableBytes: {type: integer, format: int64}
         diskUsableBytesString: {type: string}
         diskLow: {type: boolean}
+        storageProblem: {type: [string, 'null']}
         quarantine: {type: [string, 'null']}
         failure: {type: [string, 'null']}
         incomplete: {type: [string, 'null']}

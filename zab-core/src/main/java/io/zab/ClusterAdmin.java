@@ -45,6 +45,13 @@ public interface ClusterAdmin {
     String fullCopyProblem();
 
     /**
+     * Returns why this node rejects writes with a {@link StorageLowException}, and what to do, or null. Its disk is low, it has
+     * lost files, or the voters that are reachable and have their files are no quorum. It still serves reads and backups.
+     */
+    @Nullable
+    String storageProblem();
+
+    /**
      * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
      * heartbeat intervals, or is cut although other nodes hear its other end. A voter that is down has no poor link, and
      * the links of observers are not measured.

@@ -109,8 +109,8 @@ public final class NodeHealth {
     /**
      * Returns whether the other nodes form a quorum without this one, as far as this node can tell.
      *
-     * <p>Another node is counted if it is connected to this one, is a voting member in service, has the same leader, and has
-     * stored what this node knew to be committed about two seconds ago. One of the counted nodes must be connected to
+     * <p>Another node is counted if it is connected to this one, is a voting member in service, has lost no files, has the
+     * same leader, and has stored what this node knew to be committed about two seconds ago. One of the counted nodes must be connected to
      * enough of the rest to lead a quorum. A node without a leader cannot tell, so the check fails. It also fails
      * during a voter change, on a running voter in a cluster of one or two, and on one whose files were deleted or
      * truncated. It passes on a stopped node and on an observer.

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskLow whether free space has fallen below the {@linkplain ZabNodeBuilder#diskReserve reserve}. The node
  *     rejects proposals until free space is somewhat above the reserve again. Free some space promptly: the node still
  *     stores other nodes' proposals, and stops if the disk fills up. Also true while the node rejects proposals because
- *     files of its data directory are lost, which {@link NodeHealth#safeToRestart} then names
+ *     files of its data directory are lost, which {@link ClusterAdmin#storageProblem} then names
  * @param peers one entry for each other voter, ordered by id; also right after the start and after the node stops.
  *     {@link ClusterAdmin#members()} lists the observers
  * @param roleChanges the most recent role changes, oldest first
@@ -85,8 +85,8 @@ public record NodeStatus(
      * @param voter on the leader, whether the other node is a voting member; always true on other nodes
      * @param diskWait how long the other node's oldest pending disk write had been waiting at its last report. Only the
      *     leader and its followers exchange these reports; null if the other node does not report to this one
-     * @param error why the other node is unreachable, or was rejected and not accepted since, or that the link to it is
-     *     {@linkplain ClusterAdmin#poorLinks poor}; otherwise null
+     * @param error why the other node is unreachable, or was rejected and not accepted since, or that it has lost files
+     *     or the link to it is {@linkplain ClusterAdmin#poorLinks poor}; otherwise null
      */
     public record Peer(
             PeerId id,

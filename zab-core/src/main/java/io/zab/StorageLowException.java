@@ -2,8 +2,8 @@ package io.zab;
 
 /**
  * This node rejects proposals because its free disk space is below the {@linkplain ZabNodeBuilder#diskReserve reserve},
- * or because files of its data directory were deleted, truncated or replaced. Every node rejects them if the leader and a
- * majority of the voters have lost files. Reads and backups still work.
+ * or because files of its data directory were deleted, truncated or replaced. Every node rejects them while such losses
+ * leave too few reachable voters for a quorum. Reads and backups still work.
  *
  * <p>The proposal was not applied. Retry on another node. If space is low, free some: this node accepts proposals again
  * once free space exceeds the reserve by one eighth.

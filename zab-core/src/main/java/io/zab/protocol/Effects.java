@@ -61,7 +61,7 @@ public interface Effects {
      */
     void transferred(TransferRequest transfer, @Nullable String reason);
 
-    /** Returns whether the request must not go to this leader, because no disk would keep it. */
+    /** Returns whether the request must not go to this leader, because no quorum of disks would keep it. */
     default boolean wouldLose(PeerId leader, WriteRequest request) {
         return false;
     }

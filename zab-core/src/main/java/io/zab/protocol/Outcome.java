@@ -19,7 +19,7 @@ public sealed interface Outcome {
         CLOSED,
         /** It was accepted before the node knew the cluster's payload limit, and exceeds it. */
         TOO_LARGE,
-        /** The leader and a quorum have lost their files, so no disk would keep it. */
+        /** The voters that are reachable and have their files are no quorum. */
         FILES_LOST
     }
 }

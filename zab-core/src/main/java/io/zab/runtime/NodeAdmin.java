@@ -70,6 +70,11 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
+    public @Nullable String storageProblem() {
+        return admission.storageProblem();
+    }
+
+    @Override
     public Set<PeerId> poorLinks() {
         return board.poorLinks();
     }

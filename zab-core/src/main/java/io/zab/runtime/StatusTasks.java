@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.PeerId;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.peer.Peer;
@@ -28,6 +29,8 @@ record StatusTasks(
     @Override
     public void accept(PeerStatus next) {
         control.afterRound(next);
+        PeerId leader = next.leader();
+        board.publishFileLosses(control.nodesWithLostFiles(), leader != null && control.losesWrites(leader));
         layouts.checkFirstLeader(next);
         machines.checks().advance(next, System.nanoTime());
         machines.answers().advance(System.nanoTime());

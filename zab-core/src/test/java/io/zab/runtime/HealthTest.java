@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class HealthTest {
     private static final Zxid COMMIT = Zxid.of(4, 100);
     private static final Duration NOW = Duration.ZERO;
-    private static final HealthChecks CHECKS = new HealthChecks(Timeouts.defaults(), true, peer -> null);
+    private static final HealthChecks CHECKS = new HealthChecks(Timeouts.defaults(), true, _ -> null, _ -> false);
     private static final Members NO_OBSERVERS = Members.of(List.of(), List.of(), List.of(), 1);
 
     private static void awaitSafe(RuntimeCluster cluster, List<Integer> ids) {

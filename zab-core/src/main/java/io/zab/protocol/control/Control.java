@@ -55,7 +55,7 @@ public final class Control {
         this.now = now;
         this.payloadRequestedAt = now;
         this.links = new NoteLinks(effects);
-        this.losses = new FileLosses(settings.self(), links);
+        this.losses = new FileLosses(settings.self(), links, effects, now);
         this.relay = new ChangeRelay(links, effects);
         this.transfers = new TransferRelay(links, effects);
         this.resizer = new Resizer(settings, list, links, effects);
@@ -85,10 +85,15 @@ public final class Control {
 
     /** Reports whether this voter has lost files that its next start needs. */
     public void setFilesLost(boolean lost) {
-        losses.update(lost, status.members());
+        losses.setLost(lost, status);
     }
 
-    /** Returns whether this leader could commit a write that no disk keeps. */
+    /** Returns which of this node and the connected ones have lost files. */
+    public Set<PeerId> nodesWithLostFiles() {
+        return losses.nodesWithLosses();
+    }
+
+    /** Returns whether this leader could commit a write that no quorum of disks keeps. */
     public boolean losesWrites(PeerId leader) {
         return losses.losesWrites(leader);
     }
@@ -119,6 +124,7 @@ public final class Control {
         upgrades.advance(status, payloadBytesMax, now);
         activations.advance(status, now);
         transfers.advance(status, now);
+        losses.advance(status, now);
     }
 
     /** Reports the peer's status after a round, in which a suspended node can be ready. A busy driver may skip some rounds. */
@@ -151,14 +157,14 @@ public final class Control {
                 new Note.Abilities((effects.carriesTimedPings() ? Note.Abilities.TIMED_PINGS : 0)
                         | (effects.wantsCommittedBatches() ? Note.Abilities.COMMITTED_BATCHES : 0)));
         links.send(peer, new Note.OwnStanding(standing));
-        losses.onLinkUp(peer);
+        losses.onLinkUp(peer, status);
         activations.onLinkUp(peer, now);
         requestPayloadLimit(peer);
     }
 
     public void linkDown(PeerId peer) {
         links.remove(peer);
-        losses.onLinkDown(peer);
+        losses.onLinkDown(peer, status);
         activations.onLinkDown(peer);
         candidates.forget(peer);
         relay.onLinkDown(peer);
@@ -172,10 +178,7 @@ public final class Control {
             case Note.Move request -> transfers.onRequest(from, link, request);
             case Note.Moved reply -> transfers.onReply(from, reply);
             case Note.OwnStanding theirs -> links.ifCurrent(from, link, it -> it.standing = theirs.standing());
-            case Note.FilesLost lost -> {
-                losses.onNote(from, link, lost);
-                setFilesLost(losses.hasOwn());
-            }
+            case Note.FilesLost lost -> losses.onNote(from, link, lost, status);
             case Note.ListEdit edit -> resizer.onNote(from, link, edit);
             case Note.PayloadRequest(int bytes) -> {
                 links.ifCurrent(from, link, it -> it.payloadRequest = bytes);

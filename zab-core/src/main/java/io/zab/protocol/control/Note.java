@@ -32,16 +32,13 @@ public sealed interface Note {
     /** States the sender's standing, on each new link and after each change. */
     record OwnStanding(Standing standing) implements ForControl {}
 
-    /** States whether the sender has lost files of its data directory, after each change. A new link begins with none. */
-    record FilesLost(Extent extent) implements ForControl {
-        /** The order is that of the codes on the wire. */
-        public enum Extent {
-            NONE,
-            SENDER,
-            /** The sender and the voters that have reported a loss to it are a quorum. */
-            QUORUM
-        }
-    }
+    /**
+     * States what the sender knows of lost files, after each change. A new link begins with neither flag.
+     *
+     * @param own whether the sender has lost files of its data directory
+     * @param quorum whether it or a voter linked to it has, and the other voters among those are no quorum
+     */
+    record FilesLost(boolean own, boolean quorum) implements ForControl {}
 
     /** Lists the sender's pending steps, and replaces its earlier list. */
     record PendingSteps(List<UpgradeStep> steps) implements ForControl {}

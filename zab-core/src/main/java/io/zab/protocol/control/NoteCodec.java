@@ -8,7 +8,6 @@ import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.Note.FailureAnswer.Finding;
-import io.zab.protocol.control.Note.FilesLost.Extent;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -52,7 +51,6 @@ final class NoteCodec {
     private static final List<Note.Transfer.Step> STEPS = List.of(Note.Transfer.Step.values());
 
     private static final List<Finding> FINDINGS = List.of(Finding.values());
-    private static final List<Extent> EXTENTS = List.of(Extent.values());
     private static final List<Standing> STANDINGS = List.of(Standing.values());
 
     /** Keeps a note far below the transports' limit. */
@@ -127,7 +125,7 @@ final class NoteCodec {
                 }
                 case Note.FilesLost lost -> {
                     out.writeByte(FILES_LOST);
-                    out.writeByte(EXTENTS.indexOf(lost.extent()));
+                    out.writeByte((lost.own() ? 1 : 0) | (lost.quorum() ? 2 : 0));
                 }
                 case Note.Transfer transfer -> {
                     writeHead(out, TRANSFER + STEPS.indexOf(transfer.step()), transfer.position());
@@ -223,8 +221,8 @@ final class NoteCodec {
         return code < STANDINGS.size() ? new Note.OwnStanding(STANDINGS.get(code)) : null;
     }
 
-    private static @Nullable Note readLoss(int code) {
-        return code < EXTENTS.size() ? new Note.FilesLost(EXTENTS.get(code)) : null;
+    private static Note readLoss(int bits) {
+        return new Note.FilesLost((bits & 1) != 0, (bits & 2) != 0);
     }
 
     private static void writeSteps(DataOutputStream out, List<UpgradeStep> steps) throws IOException {

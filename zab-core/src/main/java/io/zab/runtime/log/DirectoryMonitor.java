@@ -12,17 +12,18 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryMonitor {
     private static final int NAMES_MAX = 5;
     private static final String REMEDY =
-            "If other nodes report the same, write a backup first. Otherwise restart this node, and it fetches the state from the others";
-    private static final String REMEDY_ALONE =
-            "It is the only voter, so write a backup before you stop it, and restore that backup into an empty directory";
+            "If other nodes report the same, write a backup first. Otherwise stop this node, and start it with an empty"
+                    + " data directory while the other voters are running";
+    private static final String REMEDY_WITHOUT_QUORUM =
+            "The cluster has no quorum without it, so write a backup before you stop it, and restore the cluster from that backup";
 
     private final Store store;
-    private final BooleanSupplier isOnlyVoter;
+    private final BooleanSupplier isNeededForQuorum;
     private final NodeLog log;
     private @Nullable String loss;
 
-    DirectoryMonitor(Store store, BooleanSupplier isOnlyVoter, NodeLog log) {
-        this.isOnlyVoter = isOnlyVoter;
+    DirectoryMonitor(Store store, BooleanSupplier isNeededForQuorum, NodeLog log) {
+        this.isNeededForQuorum = isNeededForQuorum;
         this.store = store;
         this.log = log;
     }
@@ -71,6 +72,6 @@ final class DirectoryMonitor {
                     + ") were deleted, truncated or replaced";
         }
         return what + " while this node was running, so its data will be lost when it stops. "
-                + (isOnlyVoter.getAsBoolean() ? REMEDY_ALONE : REMEDY);
+                + (isNeededForQuorum.getAsBoolean() ? REMEDY_WITHOUT_QUORUM : REMEDY);
     }
 }

@@ -4,6 +4,7 @@ import io.zab.Role;
 import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.status.DiskMeasurement;
 import io.zab.runtime.status.NodeScope;
+import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.storage.Store;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Monitors free disk space, because a write to a full disk stops the node. Below the reserve, the node rejects its own
  * proposals and asks once to transfer leadership, but still stores other nodes' proposals. It recovers at
- * {@link #resumeBytes}. A voter does the same while files that its next start needs are lost.
+ * {@link #resumeBytes}. A voter also rejects them while files that its next start needs are lost.
  *
  * <p>The log thread measures, because the call may block. Any thread may read the result.
  */
@@ -114,9 +115,10 @@ public final class DiskSpace {
         }
     }
 
-    boolean isOnlyVoter() {
+    /** Returns whether the other voters are too few to register a new directory for this one. */
+    boolean isNeededForQuorum() {
         return !scope.board().isObserver()
-                && scope.board().peer().members().voters().size() == 1;
+                && scope.board().peer().members().voters().size() <= 2;
     }
 
     /** An observer's files hold no acknowledged write, so their loss changes nothing here. */
@@ -127,10 +129,7 @@ public final class DiskSpace {
         if (loss != null || recovered) {
             lossListener.accept(loss != null);
         }
-        if (loss != null) {
-            requestTransfer();
-        } else if (recovered) {
-            transferRequested = false;
+        if (recovered) {
             scope.log().info("the data directory is complete again");
         }
     }
@@ -141,20 +140,32 @@ public final class DiskSpace {
         latest = new DiskMeasurement(usable, low, latest.loss());
         if (low) {
             RuntimeMark.DISK_LOW.hit();
-            scope.log()
-                    .warnRateLimited(
-                            "disk-low",
-                            "disk space is low: " + usable + " bytes are free, below the reserve of "
-                                    + reserveBytes + " bytes. This node rejects proposals until "
-                                    + resumeBytes()
-                                    + " bytes are free. Free some space: the node still stores other nodes' proposals and"
-                                    + " stops if the disk fills up");
+            scope.log().warnRateLimited("disk-low", describeLow(usable));
             requestTransfer();
         } else if (was) {
             RuntimeMark.DISK_NO_LONGER_LOW.hit();
             transferRequested = false;
             scope.log().info("disk space has recovered to " + usable + " bytes: this node accepts proposals again");
         }
+    }
+
+    private String describeLow(long usable) {
+        return "disk space is low: " + usable + " bytes are free, below the reserve of " + reserveBytes
+                + " bytes. This node rejects proposals until " + resumeBytes()
+                + " bytes are free. Free some space: the node still stores other nodes' proposals and"
+                + " stops if the disk fills up";
+    }
+
+    /** Returns why this node's disk, or those of the voters, make it reject proposals, or null. Any thread. */
+    public @Nullable String problem() {
+        DiskMeasurement now = latest;
+        if (now.loss() != null) {
+            return now.loss();
+        }
+        if (now.low()) {
+            return describeLow(now.usableBytes());
+        }
+        return scope.board().lacksIntactQuorum() ? StatusBoard.NO_INTACT_QUORUM : null;
     }
 
     /** Requests a leadership transfer once per low period, because the other nodes may be just as full. */

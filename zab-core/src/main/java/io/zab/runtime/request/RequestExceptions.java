@@ -134,9 +134,7 @@ public final class RequestExceptions {
     private ZabException notApplied(
             Outcome.Cause cause, Duration deadline, PeerStatus then, @Nullable String stoppedBy) {
         if (cause == Outcome.Cause.FILES_LOST) {
-            return new StorageLowException(NOT_APPLIED
-                    + "the leader and a majority of the voters have lost files of their data directories, so no"
-                    + " disk would keep the write. Phase: not accepted. Write a backup before you restart any of them");
+            return new StorageLowException(NOT_APPLIED + StatusBoard.NO_INTACT_QUORUM + ". Phase: not accepted");
         }
         if (cause == Outcome.Cause.TOO_LARGE) {
             return tooLarge("exceeds the limit of the cluster that " + nodeLabel() + " has just joined");

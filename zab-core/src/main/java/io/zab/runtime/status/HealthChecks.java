@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Computes a node's health from its published state. Thread-safe. */
@@ -25,8 +26,14 @@ public final class HealthChecks {
     private final Duration timeout;
     private final boolean listens;
     private final Function<PeerId, @Nullable Standing> standings;
+    private final Predicate<PeerId> hasLostFiles;
 
-    public HealthChecks(Timeouts timeouts, boolean listens, Function<PeerId, @Nullable Standing> standings) {
+    public HealthChecks(
+            Timeouts timeouts,
+            boolean listens,
+            Function<PeerId, @Nullable Standing> standings,
+            Predicate<PeerId> hasLostFiles) {
+        this.hasLostFiles = hasLostFiles;
         this.standings = standings;
         this.listens = listens;
         this.timeout = timeouts.followerTimeout();
@@ -107,6 +114,9 @@ public final class HealthChecks {
         Duration silence = peer.lastContact();
         if (silence == null) {
             return "is not connected";
+        }
+        if (hasLostFiles.test(peer.id())) {
+            return "has lost files";
         }
         if (silence.compareTo(timeout.dividedBy(2)) > 0) {
             return "has been silent for " + silence.toMillis() + " ms";

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * and any thread can read it without waiting for the protocol.
  */
 public final class StatusBoard {
+    /** Why every node rejects writes while {@link #lacksIntactQuorum} is true. */
+    public static final String NO_INTACT_QUORUM = "the voters that are reachable and have their files are no quorum."
+            + " Start those that are down. If several have lost files, write a backup before you stop any of them";
+
     private static final int ROLE_CHANGES_MAX = 32;
     private static final int STEPS_MAX = 128;
 
@@ -47,6 +51,8 @@ public final class StatusBoard {
     private volatile Observers observers = new Observers(List.of(), 0);
     private volatile List<PeerId> blocked = List.of();
     private volatile Set<PeerId> poorLinks = Set.of();
+    private volatile Set<PeerId> withLostFiles = Set.of();
+    private volatile boolean lacksIntactQuorum;
     private volatile Zxid applied;
     private volatile Standing standing = Standing.SERVING;
     private volatile @Nullable String suspended;
@@ -147,6 +153,20 @@ public final class StatusBoard {
 
     public void publishPoorLinks(Set<PeerId> voters) {
         poorLinks = voters;
+    }
+
+    /** Publishes which connected nodes have lost files, and whether the leader therefore takes no writes. Protocol thread. */
+    public void publishFileLosses(Set<PeerId> nodes, boolean writesRefused) {
+        withLostFiles = nodes;
+        lacksIntactQuorum = writesRefused;
+    }
+
+    public boolean hasLostFiles(PeerId node) {
+        return withLostFiles.contains(node);
+    }
+
+    public boolean lacksIntactQuorum() {
+        return lacksIntactQuorum;
     }
 
     /** Returns the voters to which this node's link is poor. A stopped node has no links. */
@@ -404,6 +424,9 @@ public final class StatusBoard {
             String error = peerErrors.of(other.peer());
             if (poorLinks().contains(other.peer())) {
                 error = (error == null ? "" : error + "; ") + "the link is poor: " + PoorLinkLog.ADVICE;
+            }
+            if (connected && hasLostFiles(other.peer())) {
+                error = (error == null ? "" : error + "; ") + "it has lost files, and its own status says what to do";
             }
             others.add(new NodeStatus.Peer(
                     other.peer(),

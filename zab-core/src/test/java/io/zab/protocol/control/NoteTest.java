@@ -45,7 +45,8 @@ class NoteTest {
                 new Note.PendingSteps(List.of(new UpgradeStep(256, 4, true, "no"))), "18 01 0100 00000004 01 00026e6f");
         assertBytes(new Note.Finish(), "19");
         assertBytes(new Note.LeaderLags(new Zxid(0x0102030405060708L)), "2a0102030405060708");
-        assertBytes(new Note.FilesLost(Note.FilesLost.Extent.QUORUM), "2202");
+        assertBytes(new Note.FilesLost(true, false), "2201");
+        assertBytes(new Note.FilesLost(false, true), "2202");
         assertBytes(new Note.Volunteer(), "2b");
         assertBytes(new Note.KeepsUp(), "2e");
         assertBytes(new Note.Move(7, PeerId.of(3)), "2c 0000000000000007 0003");

@@ -233,6 +233,12 @@ class DeletedFilesTest {
         await("the loss at node " + id, () -> nodes.get(id - 1).status().diskLow());
     }
 
+    private void putLogsBack() throws IOException {
+        for (var segment : moved.entrySet()) {
+            Files.move(segment.getValue(), segment.getKey());
+        }
+    }
+
     @Test
     void observersCannotWriteWhileAllVotersLackTheirLogs() throws Exception {
         ZabNode observer = startVotersAndAnObserver();
@@ -247,24 +253,120 @@ class DeletedFilesTest {
                 .as("a write that was queued before the observer had a leader")
                 .isInstanceOf(StorageLowException.class);
 
-        for (var segment : moved.entrySet()) {
-            Files.move(segment.getValue(), segment.getKey());
+        putLogsBack();
+        await("a write", () -> refusal(observer) == null);
+    }
+
+    private ZabNode node(int id) {
+        return nodes.reversed().stream()
+                .filter(node -> node.status().id().value() == id)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void moveLeadership(int id) throws Exception {
+        await(
+                "the leadership at node " + id,
+                () -> node(id).moveLeadership(PeerId.of(id))
+                        .handle((_, failure) -> failure == null)
+                        .get());
+    }
+
+    private ZabNode startWithLeader2AndLoseTheLogOfNode1() throws Exception {
+        ZabNode observer = startVotersAndAnObserver();
+        moveLeadership(2);
+        moveLogAway(1);
+        for (int id = 2; id <= 3; id++) {
+            ZabNode other = node(id);
+            await(
+                    "the report of node 1",
+                    () -> String.valueOf(other.status().peers().getFirst().error())
+                            .contains("lost files"));
         }
+        return observer;
+    }
+
+    @Test
+    void voterWithLostFilesCountsForNoOtherNodesRestart() throws Exception {
+        startVotersAndAnObserver();
+        await("a safe restart", () -> node(3).health().safeToRestart().ok());
+
+        moveLogAway(1);
+
+        for (ZabNode other : List.of(node(2), node(3))) {
+            await("the loss", () -> other.health().safeToRestart().reason().contains("peer 1 has lost files"));
+            assertThat(other.health().safeToRestart().ok()).isFalse();
+        }
+        putLogsBack();
+        await("a safe restart", () -> node(3).health().safeToRestart().ok());
+    }
+
+    @Test
+    void writesAreRefusedWhileTheReachableIntactVotersAreNoQuorum() throws Exception {
+        ZabNode observer = startVotersAndAnObserver();
+        moveLeadership(2);
+        moveLogAway(1);
+        assertThat(refusal(node(2))).isNull();
+
+        node(3).close();
+
+        for (ZabNode node : List.of(node(2), observer)) {
+            await("a refusal", () -> refusal(node) instanceof StorageLowException);
+            assertThat(node.read(() -> "read").get(20, TimeUnit.SECONDS)).isEqualTo("read");
+        }
+        node(2).admin().backup(root.resolve("backup"), WAIT).get(20, TimeUnit.SECONDS);
+        join(3, UnaryOperator.identity());
         await("a write", () -> refusal(observer) == null);
     }
 
     @Test
-    void leaderThatAloneLacksItsLogFailsNoWriteOfAnotherNode() throws Exception {
+    void stoppedVoterWithLostFilesFailsNoWrite() throws Exception {
+        ZabNode observer = startWithLeader2AndLoseTheLogOfNode1();
+
+        node(1).close();
+
+        assertThat(refusal(node(2))).isNull();
+        assertThat(refusal(observer)).isNull();
+    }
+
+    @Test
+    void voterCatchesUpInOneStartAsItsWarningAdvises() throws Exception {
+        startVotersAndAnObserver();
+        moveLogAway(1);
+        assertThat(node(1).health().safeToRestart().reason())
+                .contains("start it with an empty data directory while the other voters are running");
+
+        node(1).close();
+        Files.move(data(1), root.resolve("damaged"));
+        ZabNode restarted = join(1, UnaryOperator.identity());
+
+        restarted.awaitReady(WAIT);
+        await("its vote", () -> restarted.status().voter());
+        assertThat(refusal(restarted)).isNull();
+    }
+
+    @Test
+    void oneOfTwoVotersIsAdvisedToWriteABackup() throws Exception {
+        ZabNode node = start(disk(1), disk(2));
+
+        moveLogAway(1);
+
+        assertThat(node.health().safeToRestart().reason()).contains("write a backup before you stop it");
+    }
+
+    @Test
+    void leaderThatAloneLacksItsLogFailsNoWriteAndNeverKeepsTheLeadership() throws Exception {
         ZabNode observer = startVotersAndAnObserver();
         int id = observer.status().leader().value();
         moveLogAway(id);
         await("another leader", () -> nodes.get(id - 1).status().role() == Role.FOLLOWING);
         await("that leader at the observer", () -> refusal(observer) == null);
 
-        observer.moveLeadership(PeerId.of(id)).get(20, TimeUnit.SECONDS);
+        moveLeadership(id);
 
         assertThat(refusal(observer)).isNull();
         assertThat(refusal(nodes.get(id % 3))).isNull();
+        await("an intact leader", () -> node(id).status().role() == Role.FOLLOWING);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.PayloadTooLargeException;
 import io.zab.ResultLostException;
+import io.zab.StorageLowException;
 import io.zab.runtime.admission.MissingStateMachineException;
 import io.zab.server.json.Json;
 import java.io.ByteArrayOutputStream;
@@ -129,10 +130,12 @@ public record Response(int status, String contentType, Map<String, String> heade
         if (!write) {
             return error(status, error);
         }
-        return json(
-                status,
-                Json.object(
-                        "error", error, "outcome", cause instanceof NotAppliedException ? "not_applied" : "unknown"));
+        var body = Json.object(
+                "error", error, "outcome", cause instanceof NotAppliedException ? "not_applied" : "unknown");
+        if (cause instanceof StorageLowException) {
+            body.put("lasting", true);
+        }
+        return json(status, body);
     }
 
     private static int status(Throwable cause) {

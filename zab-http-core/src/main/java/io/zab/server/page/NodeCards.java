@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the cluster as one node sees it. What that node cannot know is left unknown. */
 public final class NodeCards {
+    private static final String REJECTS_WRITES = "Rejects writes";
+
     private NodeCards() {}
 
     /** Returns the card of the reporting node. Its lag is the committed records that it has not applied. */
@@ -27,15 +29,22 @@ public final class NodeCards {
             case STOPPED -> Condition.STOPPED;
         };
         boolean hasLeader = condition == Condition.LEADING || condition == Condition.FOLLOWING;
-        String note = !report.ready()
-                ? "Not serving: " + report.missing()
-                : condition == Condition.LEADING ? "Orders all writes." : "Follows node " + report.leader() + ".";
         return Card.of(
                 report.id(),
                 condition,
                 report.epoch(),
                 hasLeader ? Lag.between(report.applied(), report.committed()) : null,
-                note);
+                ownNote(report));
+    }
+
+    private static String ownNote(NodeReport report) {
+        if (!report.ready()) {
+            return "Not serving: " + report.missing();
+        }
+        if (report.storageProblem() != null) {
+            return REJECTS_WRITES + ": " + report.storageProblem() + ".";
+        }
+        return report.role() == Role.LEADING ? "Orders all writes." : "Follows node " + report.leader() + ".";
     }
 
     static List<Card> all(NodeReport report) {
@@ -88,6 +97,9 @@ public final class NodeCards {
             return report.role() == Role.LOOKING
                     ? new Summary(Tone.BAD, "No leader", "This node serves neither writes nor linearizable reads.")
                     : new Summary(Tone.WARNING, "Not serving", String.valueOf(report.missing()));
+        }
+        if (report.storageProblem() != null) {
+            return new Summary(Tone.BAD, REJECTS_WRITES + ":", report.storageProblem() + ".");
         }
         String leader = "Node " + report.leader() + " leads epoch " + report.epoch();
         long unreachable =

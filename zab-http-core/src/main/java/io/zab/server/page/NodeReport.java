@@ -20,6 +20,7 @@ public record NodeReport(
         long epoch,
         boolean ready,
         @Nullable String missing,
+        @Nullable String storageProblem,
         long committed,
         long applied,
         List<Peer> peers,
@@ -56,7 +57,7 @@ public record NodeReport(
         return Long.toString(applied);
     }
 
-    static NodeReport of(NodeStatus status, @Nullable Recipes recipes) {
+    static NodeReport of(NodeStatus status, @Nullable String storageProblem, @Nullable Recipes recipes) {
         int id = status.id().value();
         PeerId leader = status.leader();
         return new NodeReport(
@@ -67,6 +68,7 @@ public record NodeReport(
                 status.epoch(),
                 status.ready(),
                 status.notReadyReason(),
+                storageProblem,
                 status.committedZxid().value(),
                 status.appliedZxid().value(),
                 status.peers().stream().map(Peer::of).toList(),

@@ -67,7 +67,19 @@ class NodeCardsTest {
 
     private static NodeReport report(Role role, int leader, Peer... peers) {
         return new NodeReport(
-                "test", 2, role, leader, 4, true, null, zxid(4, 100), zxid(4, 98), List.of(peers), List.of(), null);
+                "test",
+                2,
+                role,
+                leader,
+                4,
+                true,
+                null,
+                null,
+                zxid(4, 100),
+                zxid(4, 98),
+                List.of(peers),
+                List.of(),
+                null);
     }
 
     private static long zxid(long epoch, long counter) {

@@ -67,7 +67,10 @@ final class StatusCommand extends ClientCommand {
             out.println(
                     "quarantine earlier files were moved to " + status.get("quarantine") + " in the data directory");
         }
-        if (Boolean.TRUE.equals(status.get("diskLow"))) {
+        if (status.get("storageProblem") instanceof String problem) {
+            out.println("writes     rejected: " + Terminal.escapeControls(problem));
+        } else if (Boolean.TRUE.equals(status.get("diskLow"))) {
+            // A node of the previous release gives no reason.
             out.println("disk low   " + status.get("diskUsableBytes") + " bytes free: the node rejects"
                     + " proposals because space is low or files are lost; its log says which");
         }

@@ -116,6 +116,11 @@ public final class NodeClient {
         public boolean notApplied() {
             return "not_applied".equals(json().get("outcome"));
         }
+
+        /** Returns whether the node will go on refusing writes until an operator acts. */
+        public boolean isLastingRefusal() {
+            return Boolean.TRUE.equals(json().get("lasting"));
+        }
     }
 
     /** Thrown when connecting failed, so the request was not sent. */

@@ -8,6 +8,7 @@ import io.zab.server.json.Json;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,9 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks what the commands print for a given reply of a server. */
 @Tag("integration")
 class ServerRepliesTest {
-    private static CommandRun run(int exitStatus, String command, int status, Map<String, ?> reply) throws Exception {
+    private final AtomicInteger requests = new AtomicInteger();
+
+    private CommandRun run(int exitStatus, String command, int status, Map<String, ?> reply) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", exchange -> {
+            requests.incrementAndGet();
             byte[] body = Json.write(reply).getBytes(UTF_8);
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
@@ -34,7 +38,7 @@ class ServerRepliesTest {
         }
     }
 
-    private static String list(String command, Map<String, ?> entry) throws Exception {
+    private String list(String command, Map<String, ?> entry) throws Exception {
         return run(0, command, 200, Map.of("entries", List.of(entry))).out();
     }
 
@@ -44,6 +48,13 @@ class ServerRepliesTest {
         String name = "a" + Character.toString(Integer.parseInt(hex, 16)) + "b";
 
         assertThat(list("queue list", Map.of("queue", name))).startsWith("a\\u" + hex + "b\t");
+    }
+
+    @Test
+    void refusedWriteIsRepeatedAtGrowingIntervals() throws Exception {
+        run(1, "config put a b --timeout 3000", 503, Map.of("error", "overloaded", "outcome", "not_applied"));
+
+        assertThat(requests).hasValueLessThanOrEqualTo(6);
     }
 
     @Test

@@ -237,6 +237,11 @@ public final class FakeNode implements ZabNode {
             }
 
             @Override
+            public String storageProblem() {
+                return null;
+            }
+
+            @Override
             public Set<PeerId> poorLinks() {
                 return Set.of();
             }

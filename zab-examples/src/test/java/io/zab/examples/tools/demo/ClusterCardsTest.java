@@ -42,8 +42,8 @@ class ClusterCardsTest {
 
     private static View leader(int id, long epoch) {
         long zxid = Zxid.of(epoch, 100).value();
-        NodeReport report =
-                new NodeReport("demo", id, Role.LEADING, id, epoch, true, null, zxid, zxid, List.of(), List.of(), null);
+        NodeReport report = new NodeReport(
+                "demo", id, Role.LEADING, id, epoch, true, null, null, zxid, zxid, List.of(), List.of(), null);
         return new View(id, State.RUNNING, report, zxid);
     }
 

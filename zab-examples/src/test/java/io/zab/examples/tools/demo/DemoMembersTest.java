@@ -78,7 +78,7 @@ class DemoMembersTest {
     }
 
     private ControlledNode node(int id, Role role) throws IOException {
-        NodeReport report = new NodeReport("demo", id, role, 1, 1, true, null, 0, 0, List.of(), List.of(), null);
+        NodeReport report = new NodeReport("demo", id, role, 1, 1, true, null, null, 0, 0, List.of(), List.of(), null);
         HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0));
         servers.add(server);
         server.serve(new PageRoutes(Map.of(NodeReport.PATH, () -> report, MemberReport.PATH, reported::get))

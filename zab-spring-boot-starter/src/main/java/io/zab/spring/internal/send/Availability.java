@@ -2,7 +2,6 @@ package io.zab.spring.internal.send;
 
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
-import io.zab.NodeStatus;
 import io.zab.StorageLowException;
 import io.zab.embedded.internal.Backend;
 import io.zab.embedded.internal.ManagedNode;
@@ -38,11 +37,10 @@ final class Availability {
     }
 
     void requireNoOutage() {
-        NodeStatus status =
-                backend instanceof ManagedNode managed ? managed.node().status() : null;
-        if (status != null && status.diskLow()) {
-            throw new StorageLowException("Not applied: the node's disk is low or has lost files, with "
-                    + status.diskUsableBytes() + " bytes free. Use another instance, and see this node's log");
+        String problem =
+                backend instanceof ManagedNode managed ? managed.node().admin().storageProblem() : null;
+        if (problem != null) {
+            throw new StorageLowException("Not applied: " + problem);
         }
         if (hasStopped()) {
             throw new NodeClosedException("Not applied: the node has stopped. Use another instance");
