@@ -35,7 +35,7 @@ public final class DatabaseFiles implements Snapshot {
     @FunctionalInterface
     public interface Copy {
         /** For a copier that has filled the target already. */
-        Copy DONE = wanted -> {};
+        Copy DONE = _ -> {};
 
         /** Fills the target if it is wanted and the disk has space, as the argument says, and releases the view. It runs once, inside {@link DatabaseFiles#writeTo}. */
         void finish(boolean wanted) throws Exception;
@@ -74,7 +74,7 @@ public final class DatabaseFiles implements Snapshot {
                 }
             });
         } catch (Exception e) {
-            return new DatabaseFiles(target, wanted -> {
+            return new DatabaseFiles(target, _ -> {
                 throw e;
             });
         }

@@ -214,7 +214,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         try {
             encoded = codec.encode(command, started.payloadBytesMax());
             since = codec.since(command);
-        } catch (PayloadTooLargeException e) {
+        } catch (PayloadTooLargeException _) {
             return ZabFuture.failed(started.refuseAsTooLarge());
         } catch (IOException | RuntimeException e) {
             NotAppliedException failure = new NotAppliedException(

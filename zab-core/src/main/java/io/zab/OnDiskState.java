@@ -77,6 +77,6 @@ public interface OnDiskState extends ComparableState {
      * discarded, but a write throws once the node needs the view back. A salvage skips it.
      */
     default Snapshot integrityCheck() {
-        return out -> {};
+        return _ -> {};
     }
 }

@@ -214,7 +214,7 @@ final class PeerList {
         int value;
         try {
             value = Integer.parseInt(text);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw new InvalidEntry("has " + what + " "
                     + (text.matches("\\d+") ? text : quoted(text) + ", which is not a number") + range);
         }

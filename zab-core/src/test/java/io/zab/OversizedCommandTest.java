@@ -115,7 +115,7 @@ class OversizedCommandTest {
                     }
                     return bytes.toByteArray();
                 },
-                bytes -> new Listed(List.of()));
+                _ -> new Listed(List.of()));
 
         assertThat(propose(compressing, new Listed(rows))).isCompletedWithValue(true);
     }
@@ -137,7 +137,7 @@ class OversizedCommandTest {
     private static <C> CompletableFuture<Boolean> propose(Codec<C> codec, C command, int limit) {
         var mount = Mount.of(
                 1, "rows", command instanceof Grown || command instanceof Keys ? 2 : 1, codec, new Ignoring<C>());
-        try (ZabNode unused = ZabNode.builder()
+        try (var _ = ZabNode.builder()
                 .id(1)
                 .peers("1=a:1")
                 .storage(Storage.inMemory())
@@ -146,7 +146,7 @@ class OversizedCommandTest {
                 .mount(mount)
                 .start()) {
             CompletableFuture<Boolean> outcome = mount.propose(command);
-            outcome.handle((result, failure) -> true).join();
+            outcome.handle((_, _) -> true).join();
             return outcome;
         }
     }

@@ -25,7 +25,7 @@ class PreferredMembershipTest {
 
             @Override
             public Snapshot snapshot() {
-                return out -> {};
+                return _ -> {};
             }
 
             @Override

@@ -25,7 +25,7 @@ class ZabNodeBuilderTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

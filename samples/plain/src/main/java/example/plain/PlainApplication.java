@@ -15,7 +15,7 @@ public final class PlainApplication {
             WorkQueue<String> reports = zab.queue("reports", Codec.strings());
             reports.consume(1, report -> System.out.println("Writing the report on " + report.value()));
             zab.job("order-report", Schedule.every(Duration.ofSeconds(2)))
-                    .run(run -> reports.offer("sales").get());
+                    .run(_ -> reports.offer("sales").get());
 
             // zab's threads do not keep the JVM alive.
             Thread.currentThread().join();

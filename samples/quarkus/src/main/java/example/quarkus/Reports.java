@@ -18,7 +18,7 @@ class Reports {
         WorkQueue<String> reports = zab.queue("reports", Codec.strings());
         reports.consume(1, report -> Log.infof("Writing the report on %s", report.value()));
         zab.job("order-report", Schedule.every(Duration.ofSeconds(2)))
-                .run(run -> reports.offer("sales").get());
+                .run(_ -> reports.offer("sales").get());
     }
 
     /** Lets running work finish while the other beans still exist. */

@@ -42,7 +42,7 @@ public final class ShardServer {
         Tls tls = Tls.sharedKey(Path.of(args[0]));
         try (NettyTransport transport =
                 NettyTransport.builder().tls(tls).sharePort().build()) {
-            Shards shards = new Shards(id, Peers.parse(args[2]), Path.of("data", args[1]), name -> transport);
+            Shards shards = new Shards(id, Peers.parse(args[2]), Path.of("data", args[1]), _ -> transport);
             try {
                 for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
                     String[] words = input.nextLine().strip().split("\\s+");
@@ -66,11 +66,11 @@ public final class ShardServer {
 
     static CompletableFuture<?> execute(Shards shards, String[] words) {
         return switch (words[0] + "/" + (words.length - 1)) {
-            case "add/1" -> shards.add(words[1]).thenApply(done -> "added");
-            case "remove/1" -> shards.remove(words[1]).thenApply(done -> "removed");
-            case "put/2" -> shards.put(words[1], words[2]).thenApply(added -> "stored");
+            case "add/1" -> shards.add(words[1]).thenApply(_ -> "added");
+            case "remove/1" -> shards.remove(words[1]).thenApply(_ -> "removed");
+            case "put/2" -> shards.put(words[1], words[2]).thenApply(_ -> "stored");
             case "get/1" -> shards.get(words[1]).thenApply(value -> value.orElse("absent"));
-            case "resize/0" -> shards.resize().thenApply(done -> "resized");
+            case "resize/0" -> shards.resize().thenApply(_ -> "resized");
             case "status/0" -> CompletableFuture.completedFuture(Status.of(shards));
             case "backup/1" -> {
                 try {

@@ -89,7 +89,7 @@ final class Shards {
         return catalog.propose(new Catalog.Add(checked(prefix), SHARDS_MAX))
                 .thenCompose(state -> awaitReady(prefix, state.numbers().get(prefix), untilNanos))
                 .thenCompose(shard -> shard.table().read(table -> table.rows().size())) // fails if it is sealed
-                .thenAccept(size -> {});
+                .thenAccept(_ -> {});
     }
 
     /** Polls, because the keeper may replace the shard's node meanwhile. */
@@ -105,7 +105,7 @@ final class Shards {
                     "The shard " + prefix + " is listed, but does not serve yet. " + Status.waitsFor(status));
         }
         return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS))
-                .thenCompose(later -> awaitReady(prefix, number, untilNanos));
+                .thenCompose(_ -> awaitReady(prefix, number, untilNanos));
     }
 
     private static String checked(String prefix) {
@@ -118,7 +118,7 @@ final class Shards {
     /** Removes a shard that serves, and deletes its keys. Repeat a call that fails: the shard may be sealed already. */
     CompletableFuture<Void> remove(String prefix) {
         return route(checked(prefix))
-                .thenCompose(shard -> shard.table().propose(new Table.Seal()).thenApply(done -> shard.number()))
+                .thenCompose(shard -> shard.table().propose(new Table.Seal()).thenApply(_ -> shard.number()))
                 .thenCompose(number -> catalog.propose(new Catalog.Remove(number)))
                 .thenRunAsync(this::sync, keeper);
     }
@@ -127,7 +127,7 @@ final class Shards {
     CompletableFuture<?> resize() {
         ClusterAdmin admin = catalogNode.admin();
         Set<PeerId> ids = peers.stream().map(PeerAddress::peer).collect(Collectors.toSet());
-        return catalogNode.readBarrier().thenCompose(current -> {
+        return catalogNode.readBarrier().thenCompose(_ -> {
             Set<PeerId> voters = admin.members().voters();
             return voters.equals(ids)
                     ? CompletableFuture.completedFuture(null)

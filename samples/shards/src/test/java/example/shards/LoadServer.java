@@ -34,7 +34,7 @@ public final class LoadServer {
         return CompletableFuture.allOf(IntStream.rangeClosed(1, count)
                         .mapToObj(number -> shards.add("s" + number))
                         .toArray(CompletableFuture[]::new))
-                .thenApply(done -> "added");
+                .thenApply(_ -> "added");
     }
 
     /** Returns how many shards are ready, are led from here and have stopped, and the sum of their epochs. */
@@ -54,7 +54,7 @@ public final class LoadServer {
         return CompletableFuture.allOf(shards.open.keySet().stream()
                         .map(prefix -> shards.put(prefix + "/" + key, "x".repeat(bytes)))
                         .toArray(CompletableFuture[]::new))
-                .thenApply(done -> "stored");
+                .thenApply(_ -> "stored");
     }
 
     /** Sends all writes without waiting, and returns how many were rejected as too many. */
@@ -63,7 +63,7 @@ public final class LoadServer {
         // On a busy machine, this thread may write no faster than the shards apply. So they first apply nothing, until
         // each has been offered twice the 2 MiB that it admits.
         var resume = new CompletableFuture<Boolean>();
-        shards.open.values().forEach(shard -> shard.table().readLocal(table -> resume.join()));
+        shards.open.values().forEach(shard -> shard.table().readLocal(_ -> resume.join()));
         for (int i = 0; i < writesPerShard; i++) {
             if ((long) i * bytes >= 4 * Groups.MIB) {
                 resume.complete(true);

@@ -109,7 +109,7 @@ public final class Measurement {
             for (Path link : links.toList()) {
                 try {
                     targets.add(Files.readSymbolicLink(link).toString());
-                } catch (IOException closed) {
+                } catch (IOException _) {
                     // The process has closed it since the listing.
                 }
             }

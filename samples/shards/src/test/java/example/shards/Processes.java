@@ -43,7 +43,7 @@ final class Processes implements AutoCloseable {
         while (true) {
             try (ServerSocket probe = new ServerSocket(nextPort++, 1, InetAddress.getByName("127.0.0.1"))) {
                 return probe.getLocalPort();
-            } catch (IOException inUse) {
+            } catch (IOException _) {
                 // Try the next port.
             }
         }
@@ -69,7 +69,7 @@ final class Processes implements AutoCloseable {
 
     void start(int id, List<Integer> listed) throws IOException {
         String peers = listed.stream()
-                .map(peer -> peer + "=127.0.0.1:" + ports.computeIfAbsent(peer, absent -> freePort()))
+                .map(peer -> peer + "=127.0.0.1:" + ports.computeIfAbsent(peer, _ -> freePort()))
                 .collect(Collectors.joining(","));
         running.put(id, launch(id, LoadServer.class, "shards.key", "" + id, peers));
     }

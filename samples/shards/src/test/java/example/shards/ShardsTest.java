@@ -59,7 +59,7 @@ class ShardsTest {
                         id,
                         Peers.parse(peers),
                         folder.resolve("" + id),
-                        group -> networks.computeIfAbsent(group, absent -> new InMemoryNetwork())
+                        group -> networks.computeIfAbsent(group, _ -> new InMemoryNetwork())
                                 .transport(id)));
     }
 
@@ -137,10 +137,7 @@ class ShardsTest {
                 () -> services.get(3).catalogNode.status().ready());
         await(
                 "a new shard",
-                () -> services.get(3)
-                        .add("users")
-                        .handle((done, e) -> e == null)
-                        .join());
+                () -> services.get(3).add("users").handle((_, e) -> e == null).join());
     }
 
     @Test
@@ -184,11 +181,11 @@ class ShardsTest {
                 "the seal",
                 () -> services.get(3)
                         .get("orders/17")
-                        .handle((value, e) -> e != null)
+                        .handle((_, e) -> e != null)
                         .join());
         assertInstanceOf(CommandRejectedException.class, failure(services.get(3).put("orders/17", "paid")));
         networks.get("catalog").heal();
-        removal.exceptionallyCompose(e -> services.get(1).remove("orders")).join();
+        removal.exceptionallyCompose(_ -> services.get(1).remove("orders")).join();
         await("the removal", () -> services.get(3).open.isEmpty());
     }
 
@@ -199,7 +196,7 @@ class ShardsTest {
         for (int id : IDS) {
             services.remove(id).close();
             // Without followPeers(), a node forgets which list it had.
-            new Groups(PeerId.of(id), folder.resolve("" + id), group -> new InMemoryNetwork().transport(id))
+            new Groups(PeerId.of(id), folder.resolve("" + id), _ -> new InMemoryNetwork().transport(id))
                     .open(Groups.CATALOG, Peers.parse(four), new Catalog().mount(), builder -> builder)
                     .close();
         }
@@ -208,7 +205,7 @@ class ShardsTest {
 
         await(
                 "the change",
-                () -> services.get(4).resize().handle((done, e) -> e == null).join());
+                () -> services.get(4).resize().handle((_, e) -> e == null).join());
 
         await(
                 "four voters",

@@ -36,7 +36,7 @@ class ClinicTest {
 
     @Test
     void serviceRefusesToProposeInATransaction() {
-        assertThatThrownBy(() -> transactions.execute(status -> service.register("Rex", BORN)))
+        assertThatThrownBy(() -> transactions.execute(_ -> service.register("Rex", BORN)))
                 .isInstanceOf(IllegalTransactionStateException.class);
     }
 
@@ -69,7 +69,7 @@ class ClinicTest {
             String health = RestClient.create()
                     .get()
                     .uri("http://127.0.0.1:" + port + "/actuator/health")
-                    .exchange((request, response) -> response.bodyTo(String.class));
+                    .exchange((_, response) -> response.bodyTo(String.class));
             assertThat(health).contains("zab").doesNotContain("\"db\"");
         }
     }

@@ -22,7 +22,7 @@ public final class BankNode {
             zab.node().awaitReady(Duration.ofMinutes(30));
             // The recipes work beside the database. One node runs each report.
             zab.job("report", Schedule.every(Duration.ofMinutes(1)))
-                    .run(run -> System.out.println(
+                    .run(_ -> System.out.println(
                             "report: " + Sqlite.query(bank, Bank::transferCount).get() + " transfers"));
             System.out.println("ready");
             BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
@@ -52,7 +52,7 @@ public final class BankNode {
                 return Sqlite.query(bank, db -> Bank.transfersAfter(db, after)).get();
             }
             return "Use " + COMMANDS;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return "Not a number. Use " + COMMANDS;
         } catch (ExecutionException e) {
             String outcome = e.getCause() instanceof CommandRejectedException ? "rejected: " : "failed: ";

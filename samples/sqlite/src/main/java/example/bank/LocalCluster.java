@@ -48,7 +48,7 @@ public final class LocalCluster {
         new Thread(() -> {
                     try {
                         node.inputReader().lines().forEach(line -> System.out.println("node " + id + ": " + line));
-                    } catch (UncheckedIOException e) {
+                    } catch (UncheckedIOException _) {
                         // Killing a process may close its output.
                     }
                     System.out.println("node " + id + " has ended");

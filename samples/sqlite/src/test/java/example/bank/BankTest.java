@@ -76,7 +76,7 @@ class BankTest {
     @Test
     void rejectedCommandChangesNothing() throws Exception {
         var bank = Bank.newMount();
-        try (Zab zab = Zab.inMemory(builder -> builder.mount(bank))) {
+        try (Zab _ = Zab.inMemory(builder -> builder.mount(bank))) {
             payRent(bank);
             bank.propose(new Command.Open("rich", Long.MAX_VALUE)).get();
 
@@ -108,7 +108,7 @@ class BankTest {
         }
 
         var second = Bank.newMount();
-        try (Zab zab = Zab.standalone(folder, builder -> builder.mount(second))) {
+        try (Zab _ = Zab.standalone(folder, builder -> builder.mount(second))) {
             assertEquals(35, balance(second, "bob"));
         }
     }

@@ -108,7 +108,7 @@ final class RowBank implements TypedOnDiskStateMachine<Command, Long> {
     @Override
     public Snapshot snapshot() {
         Sql view = new Sql(file);
-        view.list("SELECT 1 FROM zab", row -> 1); // the first read fixes what this connection sees
+        view.list("SELECT 1 FROM zab", _ -> 1); // the first read fixes what this connection sees
         return out -> {
             try (view) {
                 Sql.Sink<Row> write = row -> {

@@ -24,7 +24,7 @@ class NotesTest {
     @Test
     void secondReleaseAddsAColumnToTheExportedFile(@TempDir Path folder) throws Exception {
         var first = Notes.newMount();
-        try (Zab zab = Zab.standalone(folder.resolve("data"), builder -> builder.mount(first))) {
+        try (Zab _ = Zab.standalone(folder.resolve("data"), builder -> builder.mount(first))) {
             assertEquals(1, first.propose(new Notes.Add("milk")).get());
             var failure = assertThrows(ExecutionException.class, first.propose(new Notes.Delete(7))::get);
             assertInstanceOf(CommandRejectedException.class, failure.getCause());

@@ -57,11 +57,11 @@ final class RecipeSuite {
             }
         }
         Map<Variant, List<Sample>> samples = new HashMap<>();
-        for (var turn : Runner.turns(List.of(comparisons), row -> order, repetitions)) {
+        for (var turn : Runner.turns(List.of(comparisons), _ -> order, repetitions)) {
             Variant variant = turn.system();
             Comparison line = Objects.requireNonNull(lines.get(variant));
             Sample sample = measure(variant, timing);
-            samples.computeIfAbsent(variant, key -> new ArrayList<>()).add(sample);
+            samples.computeIfAbsent(variant, _ -> new ArrayList<>()).add(sample);
             runner.log(
                     line.label() + "; " + variant.name(),
                     Figures.number(sample.rate()) + " per second, p50 " + Figures.number(sample.p50Nanos() / 1e6)

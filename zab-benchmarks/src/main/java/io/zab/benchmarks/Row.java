@@ -75,9 +75,9 @@ enum Row {
     }
 
     private static List<Comparison> kills() {
-        Variant curator = new Variant(RecipeSystem.CURATOR, "Curator", (directory, timing) -> Kills.curator(directory));
-        Variant follower = new Variant(RecipeSystem.ZAB, "zab", (directory, timing) -> Kills.zab(directory, false));
-        Variant leader = new Variant(RecipeSystem.ZAB, "zab", (directory, timing) -> Kills.zab(directory, true));
+        Variant curator = new Variant(RecipeSystem.CURATOR, "Curator", (directory, _) -> Kills.curator(directory));
+        Variant follower = new Variant(RecipeSystem.ZAB, "zab", (directory, _) -> Kills.zab(directory, false));
+        Variant leader = new Variant(RecipeSystem.ZAB, "zab", (directory, _) -> Kills.zab(directory, true));
         String label = "`kill -9` until the next holder, zab's holder is ";
         return List.of(
                 new Comparison(Comparison.Kind.EVENT, label + "a follower", follower, curator),

@@ -96,7 +96,7 @@ class RecipeSuiteTest {
     }
 
     private Variant variant(RecipeSystem system, String name, double rate) {
-        return new Variant(system, name, (data, timing) -> {
+        return new Variant(system, name, (_, timing) -> {
             warmUps.add(name + " " + timing.warmUp().toSeconds());
             return new Sample(rate, 1e6, 1e6);
         });

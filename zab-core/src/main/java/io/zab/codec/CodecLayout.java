@@ -68,7 +68,7 @@ public final class CodecLayout {
         }
         try {
             return new LayoutChanges(earlier.root, root, LayoutReader.tagOf(reader.decode(command))).misreadings();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return misreadingsOf(earlier);
         }
     }

@@ -8,7 +8,7 @@ import java.util.function.ToIntFunction;
 /** The implementations behind {@link Codec}'s methods, which document them, and behind a mount's codec. */
 public final class Codecs {
     /** The {@code since} function of a codec that was given none. */
-    public static final ToIntFunction<Object> UNVERSIONED = value -> 1;
+    public static final ToIntFunction<Object> UNVERSIONED = _ -> 1;
 
     private Codecs() {}
 
@@ -61,7 +61,7 @@ public final class Codecs {
         }
         try {
             return codec.getClass().getMethod("since", Object.class).getDeclaringClass() == Codec.class;
-        } catch (NoSuchMethodException | LinkageError e) {
+        } catch (NoSuchMethodException | LinkageError _) {
             return false; // An obfuscator has renamed it, or an optional class is missing.
         }
     }

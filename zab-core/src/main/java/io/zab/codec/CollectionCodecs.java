@@ -285,7 +285,7 @@ final class CollectionCodecs {
             return setOrMap instanceof Map<?, ?> map
                     ? !map.entrySet().iterator().hasNext() && map.size() == sizeBefore
                     : !((Set<?>) setOrMap).iterator().hasNext() && ((Set<?>) setOrMap).size() == sizeBefore;
-        } catch (RuntimeException closed) {
+        } catch (RuntimeException _) {
             return true;
         }
     }

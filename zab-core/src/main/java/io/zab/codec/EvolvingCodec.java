@@ -70,14 +70,14 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
             } catch (IOException withHeader) {
                 try {
                     return ByteInput.decode(layout, bytes);
-                } catch (IOException plain) {
+                } catch (IOException _) {
                     throw withHeader;
                 }
             }
         }
         try {
             return ByteInput.decode(layout, bytes);
-        } catch (IOException plain) {
+        } catch (IOException _) {
             return Additions.decode(layout, bytes, strict);
         }
     }
@@ -106,7 +106,7 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
     private T decodePlain(byte[] bytes) throws IOException {
         try {
             return ByteInput.decode(layout, bytes);
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw new EOFException("the value ends early, after " + bytes.length
                     + " bytes. If its record has gained a component, mark that with @Since");
         }

@@ -117,7 +117,7 @@ final class LayoutReader {
 
     private static Codec<Object> readOnly(ValueCodecs.Reader<Object> reader) {
         return ValueCodecs.of(
-                (value, out) -> {
+                (_, _) -> {
                     throw new IOException("a layout cannot write values");
                 },
                 reader);

@@ -119,7 +119,7 @@ public final class MapCodec {
                     && !Arrays.equals(stored, value)
                     && Arrays.equals(
                             values.modifiable().encode(values.modifiable().decode(stored)), value);
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -16,7 +16,7 @@ final class OwnEncoding extends ClassValue<Boolean> {
     protected Boolean computeValue(Class<?> type) {
         try {
             return type.getMethod("encode", Object.class).getDeclaringClass() != Codec.class;
-        } catch (NoSuchMethodException | LinkageError e) {
+        } catch (NoSuchMethodException | LinkageError _) {
             return true; // An obfuscator has renamed it, or an optional class is missing. Calling it is always correct.
         }
     }

@@ -103,7 +103,7 @@ final class StreamedValue<T> extends Additions.Receiver {
             if (!first.isWhole() && first.changes()) {
                 return false;
             }
-        } catch (ChangedException e) {
+        } catch (ChangedException _) {
             first.requireRepeatable();
             return false;
         }

@@ -27,7 +27,7 @@ public final class BlockedCalls {
     public boolean begin() {
         try {
             return running.putIfAbsent(Thread.currentThread().threadId(), new Call()) == null;
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             return false; // The call must still run.
         }
     }

@@ -33,7 +33,7 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
     }
 
     final void addUnobservingStage(Runnable action) {
-        var unused = super.handle((value, failure) -> {
+        var _ = super.handle((_, failure) -> {
             action.run();
             return failure == null;
         });

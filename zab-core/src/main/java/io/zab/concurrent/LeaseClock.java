@@ -90,7 +90,7 @@ public final class LeaseClock {
         try (InputStream in = new FileInputStream("/proc/uptime")) {
             String seconds = new String(in.readAllBytes(), StandardCharsets.US_ASCII).split(" ", 2)[0];
             return OptionalLong.of((long) (Double.parseDouble(seconds) * 1e9));
-        } catch (IOException | NumberFormatException notLinux) {
+        } catch (IOException | NumberFormatException _) {
             return OptionalLong.empty();
         }
     }

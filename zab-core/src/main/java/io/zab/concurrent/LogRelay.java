@@ -153,7 +153,7 @@ public final class LogRelay {
         try {
             writer.setName(line.threadName);
             line.write.run();
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             // The logger has failed, so there is no way to report this.
         } finally {
             writer.setName(THREAD_NAME);

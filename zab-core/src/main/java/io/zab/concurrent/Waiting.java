@@ -33,7 +33,7 @@ public final class Waiting {
             while (true) {
                 try {
                     return Blocking.await(() -> wait.await(Math.max(0, untilNanos - System.nanoTime())));
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true;
                 }
             }

@@ -19,7 +19,7 @@ public final class PendingReads<R> {
 
     /** Adds a read that may run once {@code point} is applied. */
     public void add(Zxid point, R read) {
-        byPoint.computeIfAbsent(point, any -> new ArrayList<>()).add(read);
+        byPoint.computeIfAbsent(point, _ -> new ArrayList<>()).add(read);
     }
 
     /** Removes and runs all reads whose point is at most {@code applied}, ordered by point and then by arrival. */

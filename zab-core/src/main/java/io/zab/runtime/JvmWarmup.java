@@ -75,7 +75,7 @@ final class JvmWarmup {
     static boolean run(PeerSettings like) {
         try {
             return new JvmWarmup(like).run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // A warm-up must never fail a start. The node itself will report any real problem.
             return false;
         }

@@ -165,7 +165,7 @@ final class NodeMountHost implements RecordHost {
 
     @Override
     public CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
-        return this.<@Nullable Object>submit(command, since, deadline, lane, (zxid, result) -> result);
+        return this.<@Nullable Object>submit(command, since, deadline, lane, (_, result) -> result);
     }
 
     @Override

@@ -63,7 +63,7 @@ final class NodeThreads {
                 Threads.daemon(nodeLog.threadName("watchdog"), () -> watchCalls(this.protocol, stallLimit, nodeLog));
         this.callback = callbackThread == null ? null : Threads.daemon(nodeLog.threadName("callback"), callbackThread);
         if (callback != null) {
-            callback.setUncaughtExceptionHandler((thread, failure) -> {
+            callback.setUncaughtExceptionHandler((_, failure) -> {
                 stop.fail("the callback thread", failure);
                 callbacks.switchToFallback();
             });
@@ -97,7 +97,7 @@ final class NodeThreads {
         }
         try {
             watchdog.start();
-        } catch (OutOfMemoryError threadLimit) {
+        } catch (OutOfMemoryError _) {
             // The node already runs, and only loses some warnings.
         }
     }
@@ -189,7 +189,7 @@ final class NodeThreads {
                             + " once, so move long work to a thread of your own. ";
                     log.watchdog().check(CHECKS_PER_LIMIT, 0, thread -> log.warn(warning + thread, null));
                 }
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 LockSupport.parkNanos(RETRY_NANOS); // Only a warning is lost.
             }
         }

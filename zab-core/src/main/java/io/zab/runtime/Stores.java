@@ -62,7 +62,7 @@ final class Stores {
             try {
                 StoredHistory.open(disk).close();
                 return true;
-            } catch (DataDirectoryException none) {
+            } catch (DataDirectoryException _) {
                 return false;
             }
         });

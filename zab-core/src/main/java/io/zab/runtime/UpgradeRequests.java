@@ -48,7 +48,7 @@ final class UpgradeRequests {
             }
             long until = Nanos.until(deadline);
             ZabFuture<@Nullable Void> future = new ZabFuture<>(callbacks.stages());
-            if (!mailbox.put(peer -> control.finishUpgrade(until, obstacles -> complete(future, obstacles)))) {
+            if (!mailbox.put(_ -> control.finishUpgrade(until, obstacles -> complete(future, obstacles)))) {
                 return ZabFuture.<@Nullable Void>failed(new NodeClosedException("Not applied: the node has stopped"));
             }
             open.add(future);

@@ -59,7 +59,7 @@ final class IntactPrefix {
         base = snapshot == null ? Zxid.NONE : snapshot.zxid();
         segments = findSegments(disk, meta);
 
-        Walk walk = new Walk(UNLIMITED, batch -> {});
+        Walk walk = new Walk(UNLIMITED, _ -> {});
         walk.run();
         last = mayHaveBeenReplaced(walk.at, walk.generation) ? base : walk.at;
         formed = snapshot != null || (last.isAfter(base) && walk.summary.isSealed());
@@ -89,7 +89,7 @@ final class IntactPrefix {
         for (Zxid zxid : newestFirst) {
             try (DiskFile file = disk.open(Snapshots.path(zxid), false)) {
                 return Snapshots.verify(disk, file, zxid);
-            } catch (Corruption e) {
+            } catch (Corruption _) {
                 // The inspection reports it. Try the one before.
             }
         }
@@ -117,7 +117,7 @@ final class IntactPrefix {
                     SegmentChain.checkSlotOf(disk, name, meta);
                 }
             }
-        } catch (Corruption newestSlotIsLost) {
+        } catch (Corruption _) {
             return all;
         }
         return all.stream()
@@ -266,7 +266,7 @@ final class IntactPrefix {
             try {
                 Groups.read(name.path(), window, position, header, header.last());
                 return false;
-            } catch (Corruption e) {
+            } catch (Corruption _) {
                 return Groups.nextHeader(window, position + 1, name) < 0;
             }
         }
@@ -279,7 +279,7 @@ final class IntactPrefix {
                 Batch batch;
                 try {
                     batch = Groups.batchAt(name.path(), window, position, start + header.length(), previous);
-                } catch (Corruption e) {
+                } catch (Corruption _) {
                     return;
                 }
                 if (!batch.last().isAfter(stop) && follows(batch) && addToSummary(batch)) {
@@ -302,7 +302,7 @@ final class IntactPrefix {
             try {
                 summary.add(batch);
                 return true;
-            } catch (MalformedBatchException | BufferUnderflowException e) {
+            } catch (MalformedBatchException | BufferUnderflowException _) {
                 return false;
             }
         }

@@ -144,7 +144,7 @@ public final class LogListing {
             try {
                 if (mayBeTorn) {
                     // A start drops all of a torn group, so it is validated before any batch is passed on.
-                    Groups.forEach(name.path(), window, position, header, last, placed -> {});
+                    Groups.forEach(name.path(), window, position, header, last, _ -> {});
                 }
                 Groups.forEach(name.path(), window, position, header, last, placed -> accept(placed.batch()));
             } catch (Corruption e) {

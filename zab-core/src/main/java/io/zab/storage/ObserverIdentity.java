@@ -16,7 +16,7 @@ public final class ObserverIdentity {
     public static @Nullable PeerId read(Disk disk) throws IOException {
         try {
             return disk.exists(Identity.NAME) ? Identity.read(disk).peer() : null;
-        } catch (Corruption | NewerFormat handledByRecovery) {
+        } catch (Corruption | NewerFormat _) {
             return null;
         }
     }

@@ -111,7 +111,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
             }
             // A crash, or a copy made during a write, can leave parts of a group without its header.
             return name.isRecycled() || window.isZero(end, window.load(end, GroupHeader.BYTES));
-        } catch (Corruption e) {
+        } catch (Corruption _) {
             return false;
         }
     }

@@ -102,7 +102,7 @@ final class Snapshots implements AutoCloseable {
             if (databases.contains(Checkpoint.read(in).folder().toString())) {
                 throw new Corruption(path(zxid), 0, "the file is a checkpoint, but has the head of a full snapshot");
             }
-        } catch (EOFException tooShort) {
+        } catch (EOFException _) {
             // It cannot be a checkpoint.
         }
     }

@@ -103,7 +103,7 @@ final class SpareSegments implements AutoCloseable {
         long salt = newSalt();
         try {
             disk.openWithoutWaiting(SegmentName.sparePath(salt), true).close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The next roll tries to create a file itself, and reports the cause.
             return;
         }
@@ -173,7 +173,7 @@ final class SpareSegments implements AutoCloseable {
     private @Nullable Spare tryOpen(long salt) {
         try {
             return new Spare(salt, disk.openWithoutWaiting(SegmentName.sparePath(salt), false));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Probably no descriptor is free. The next second brings another attempt.
             return null;
         }

@@ -43,7 +43,7 @@ public final class WholeRestore {
                     if (new Input(reopened, length - tail, length).restore(target) == 0) {
                         return 0;
                     }
-                } catch (IOException | RuntimeException e) {
+                } catch (IOException | RuntimeException _) {
                     // The short read may have confused a plain reader, so the first attempt has the true result.
                     return unread;
                 }

@@ -100,7 +100,7 @@ final class MemorySwitch {
             MemoryEndpoint holder = peerAt(opened.peer);
             // An observer that every voter refuses does not keep a listening peer from its id.
             boolean displaces = holder != null && opened.listens && !holder.listens && countLinks(holder) == 0;
-            List<MemoryEndpoint> all = endpoints.computeIfAbsent(opened.peer, any -> new ArrayList<>());
+            List<MemoryEndpoint> all = endpoints.computeIfAbsent(opened.peer, _ -> new ArrayList<>());
             all.add(displaces ? 0 : all.size(), opened);
             if (peerAt(opened.peer) == opened) {
                 connectAll(opened);
@@ -180,7 +180,7 @@ final class MemorySwitch {
 
     private void remove(MemoryEndpoint endpoint) {
         boolean wasPeer = peerAt(endpoint.peer) == endpoint;
-        endpoints.computeIfPresent(endpoint.peer, (peer, all) -> {
+        endpoints.computeIfPresent(endpoint.peer, (_, all) -> {
             all.remove(endpoint);
             return all.isEmpty() ? null : all;
         });
@@ -360,8 +360,8 @@ final class MemorySwitch {
                     reportIdInUse(parties.low.listens ? parties.high : parties.low);
                 }
                 // Retry, because a hello can change, for example when the cluster identity becomes known.
-                long wait = refusalNanos.merge(
-                        pair, REDIAL_NANOS, (before, first) -> Math.min(REDIAL_NANOS_MAX, before * 2));
+                long wait =
+                        refusalNanos.merge(pair, REDIAL_NANOS, (before, _) -> Math.min(REDIAL_NANOS_MAX, before * 2));
                 timeline.at(Timeline.now() + wait, () -> connect(pair));
             }
         }

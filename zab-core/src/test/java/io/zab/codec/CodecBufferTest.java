@@ -31,7 +31,7 @@ class CodecBufferTest {
         for (int length = 0; length < 9_000; length++) {
             Text text = new Text("a".repeat(length));
             byte[] bytes = TEXTS.encode(text);
-            var unused = TEXTS.encode(new Text("other"));
+            var _ = TEXTS.encode(new Text("other"));
             assertThat(TEXTS.decode(bytes)).isEqualTo(text);
         }
     }

@@ -97,7 +97,7 @@ class CursorCollectionsTest {
     }
 
     private <T> T roundTrip(Class<T> type, T value, int limit) throws IOException {
-        var unused = ByteOutput.borrowBuffer(); // A spare buffer from an earlier value may exceed the limit.
+        var _ = ByteOutput.borrowBuffer(); // A spare buffer from an earlier value may exceed the limit.
         written.reset();
         var codec = (EvolvingCodec<T>) Codec.records(type);
         StreamedValue.write(codec.layout(), value, new DataOutputStream(written), limit);

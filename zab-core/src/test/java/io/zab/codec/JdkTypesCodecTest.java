@@ -141,7 +141,7 @@ class JdkTypesCodecTest {
                 bytes[at] = (byte) value;
                 try {
                     VALUES.decode(bytes);
-                } catch (IOException e) {
+                } catch (IOException _) {
                     rejected++;
                 }
             }

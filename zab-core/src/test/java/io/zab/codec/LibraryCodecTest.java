@@ -42,7 +42,7 @@ class LibraryCodecTest {
 
     @Test
     void codecWithSinceFunctionRejectsValueThatItCannotRead() {
-        Codec<BigInteger> broken = Codec.of(value -> new byte[0], BigInteger::new, value -> 2);
+        Codec<BigInteger> broken = Codec.of(_ -> new byte[0], BigInteger::new, _ -> 2);
 
         assertThatThrownBy(() -> broken.encode(BigInteger.ONE)).hasMessageContaining("cannot read back");
     }

@@ -181,7 +181,7 @@ class StreamedValueTest {
 
     private <T> void write(Class<T> type, T value, int limit) throws IOException {
         // A spare buffer from an earlier value may exceed the limit.
-        var unused = ByteOutput.borrowBuffer();
+        var _ = ByteOutput.borrowBuffer();
         StreamedValue.write(
                 ((EvolvingCodec<T>) Codec.records(type)).layout(), value, new DataOutputStream(written), limit);
     }
@@ -199,7 +199,7 @@ class StreamedValueTest {
         return new Tree(
                 random.nextBoolean() ? MARKER : new UUID(0, 0),
                 some(random, branch).stream()
-                        .collect(Collectors.toMap(each -> leaf.get(), each -> each, (first, second) -> first)),
+                        .collect(Collectors.toMap(_ -> leaf.get(), each -> each, (first, _) -> first)),
                 filled ? some(random, branch) : List.of());
     }
 

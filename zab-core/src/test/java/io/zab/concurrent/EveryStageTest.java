@@ -145,7 +145,7 @@ class EveryStageTest {
         if (type == Executor.class) {
             return (Executor) Runnable::run;
         }
-        return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, (proxy, method, values) -> {
+        return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, (_, _, _) -> {
             work.run();
             return CompletableFuture.completedFuture("result");
         });

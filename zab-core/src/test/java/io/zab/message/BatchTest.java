@@ -117,7 +117,7 @@ class BatchTest {
                 changed[i] = (byte) value;
                 try {
                     Batch read = Batch.read(withChecksum(changed), 0, changed.length);
-                    read.forEach(record -> {});
+                    read.forEach(_ -> {});
                     assertThat(read.previous().isFollowedBy(read.first())).isTrue();
                 } catch (MalformedBatchException expected) {
                     assertThat(expected).hasMessageContaining(" ");

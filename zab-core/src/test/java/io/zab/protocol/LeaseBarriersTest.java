@@ -37,7 +37,7 @@ class LeaseBarriersTest {
 
     private List<Long> release(long committed) {
         List<Long> positions = new ArrayList<>();
-        leases.release(at(committed), now, (renewal, position) -> positions.add(position.counter()));
+        leases.release(at(committed), now, (_, position) -> positions.add(position.counter()));
         return positions;
     }
 

@@ -107,7 +107,7 @@ final class BackupNodes implements AutoCloseable {
     }
 
     Running start(String directory, int id, String peers) {
-        return start(directory, id, peers, new Journal(), builder -> {});
+        return start(directory, id, peers, new Journal(), _ -> {});
     }
 
     Running start(String directory, int id, String peers, Journal journal, Consumer<ZabNodeBuilder> change) {

@@ -150,7 +150,7 @@ class CloseTest {
             int id = cluster.follower();
             // Block the apply thread until the stage is attached. Otherwise the stage could run on this thread.
             CompletableFuture<String> staged = new CompletableFuture<>();
-            var unused = cluster.node(id).readLocal(staged::join);
+            var _ = cluster.node(id).readLocal(staged::join);
             CompletableFuture<Void> closed = cluster.node(id)
                     .propose(bytes("x"))
                     .thenRun(() -> cluster.node(id).close());
@@ -179,7 +179,7 @@ class CloseTest {
                             return super.apply(transaction);
                         }
                     },
-                    builder -> {});
+                    _ -> {});
             CompletableFuture<Applied> future = cluster.node(1).propose(bytes("x"));
 
             assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();
@@ -209,7 +209,7 @@ class CloseTest {
                             return super.apply(transaction);
                         }
                     },
-                    builder -> {});
+                    _ -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
             cluster.await("it hangs", () -> hangs.getCount() == 0);
             long began = System.nanoTime();
@@ -241,12 +241,12 @@ class CloseTest {
                             return super.apply(transaction);
                         }
                     },
-                    builder -> {});
+                    _ -> {});
             cluster.await("it serves", () -> node.status().ready());
             var first = node.propose(bytes("first"));
             // Outcomes are batched only between fast transactions, so warm up first.
             for (int i = 0; i < 100; i++) {
-                var unused = node.propose(bytes("quick"));
+                var _ = node.propose(bytes("quick"));
             }
             CompletableFuture<Applied> applied = node.propose(bytes("applied"), Duration.ofSeconds(10));
             CompletableFuture<Applied> hangs = node.propose(bytes("hangs"), Duration.ofSeconds(2));
@@ -267,7 +267,7 @@ class CloseTest {
         try (RuntimeCluster cluster = new RuntimeCluster("next-read-hangs", 1)) {
             CountDownLatch all = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
-            ZabNode node = cluster.start(1, new Journal(), builder -> {});
+            ZabNode node = cluster.start(1, new Journal(), _ -> {});
             cluster.await("it serves", () -> node.status().ready());
             CompletableFuture<Integer> first = node.readLocal(() -> {
                 await(all);
@@ -326,7 +326,7 @@ class CloseTest {
             List<CompletableFuture<Void>> all = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
                 int number = i;
-                all.add(node.propose(bytes("x")).thenAccept(applied -> {
+                all.add(node.propose(bytes("x")).thenAccept(_ -> {
                     // Deliberately unsynchronised: each callback must see the effects of the previous one.
                     order.add(number);
                     names.add(Thread.currentThread().getName());

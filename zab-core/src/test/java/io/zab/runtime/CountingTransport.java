@@ -60,13 +60,13 @@ final class CountingTransport implements Transport {
     private synchronized void pass(PeerId to, Message message, Runnable send) {
         if (message instanceof Message.Records records && records.batch() != null) {
             recordBytes
-                    .computeIfAbsent(to, any -> new AtomicLong())
+                    .computeIfAbsent(to, _ -> new AtomicLong())
                     .addAndGet(records.batch().lengthBytes());
         }
         if (message instanceof Message.HeartbeatAck ack && ack.pressing()) {
             pressingAcks.incrementAndGet();
         }
-        sent.computeIfAbsent(message.getClass(), any -> new AtomicLong()).incrementAndGet();
+        sent.computeIfAbsent(message.getClass(), _ -> new AtomicLong()).incrementAndGet();
         if (message.getClass() == keeping) {
             kept.add(send);
         } else {

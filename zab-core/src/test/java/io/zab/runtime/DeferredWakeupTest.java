@@ -34,7 +34,7 @@ class DeferredWakeupTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -93,7 +93,7 @@ class DeferredWakeupTest {
 
             // Both proposals are queued before the next round, so they share a batch.
             ((DriverControl) node).runOnProtocolThread(() -> {
-                var unused = own.propose(1L);
+                var _ = own.propose(1L);
                 second.complete(application.propose(2L));
             });
 

@@ -134,13 +134,13 @@ class FirstMistakesTest {
         Account account = new Account();
         account.view = view;
         var before = mount(account);
-        try (ZabNode unused = builder().mount(before).start()) {
+        try (var _ = builder().mount(before).start()) {
             before.propose(5L).get();
             assertThat(nextProblem()).contains("trial snapshot", "\"account\"", finding);
             assertThat(before.propose(2L).get()).isEqualTo(7);
         }
         var after = mount(new Account());
-        try (ZabNode unused = builder().mount(after).start()) {
+        try (var _ = builder().mount(after).start()) {
             assertThat(after.<Long>read(state -> state.balance).get()).isEqualTo(7);
         }
         assertThat(problems).isEmpty();
@@ -148,7 +148,7 @@ class FirstMistakesTest {
 
     @Test
     void emptySnapshotIsReportedAfterTheFirstCommandAndLosesNothing() throws Exception {
-        assertTrialReports(() -> out -> {}, "has no bytes");
+        assertTrialReports(() -> _ -> {}, "has no bytes");
     }
 
     @Test
@@ -168,7 +168,7 @@ class FirstMistakesTest {
     @Test
     void throwingWriteToIsReportedAndTheNodeKeepsRunning() throws Exception {
         assertTrialReports(
-                () -> out -> {
+                () -> _ -> {
                     throw new IOException("not serializable");
                 },
                 "Fix writeTo");
@@ -184,7 +184,7 @@ class FirstMistakesTest {
 
             @Override
             public Snapshot snapshot() {
-                return out -> {};
+                return _ -> {};
             }
 
             @Override
@@ -209,7 +209,7 @@ class FirstMistakesTest {
         }
         Account second = new Account();
         var after = mount(second);
-        try (ZabNode unused = builder().mount(after).start()) {
+        try (var _ = builder().mount(after).start()) {
             after.propose(1L).get();
             after.propose(1L).get();
         }
@@ -221,7 +221,7 @@ class FirstMistakesTest {
     void largeStateGetsNoTrialButItsFirstRealSnapshotIsChecked() throws Exception {
         Account account = new Account();
         account.size = 1L << 30;
-        account.view = () -> out -> {};
+        account.view = () -> _ -> {};
         var mount = mount(account);
         try (ZabNode node = builder().mount(mount).start()) {
             mount.propose(1L).get();
@@ -243,7 +243,7 @@ class FirstMistakesTest {
             out.writeLong(0);
         };
         var mount = mount(account);
-        try (ZabNode unused = builder().snapshotEvery(150, 1 << 20).mount(mount).start()) {
+        try (var _ = builder().snapshotEvery(150, 1 << 20).mount(mount).start()) {
             for (int i = 0; i < 160; i++) {
                 mount.propose(1L).get();
             }
@@ -307,7 +307,7 @@ class FirstMistakesTest {
         var twice = builder().mount(mount(singleton)).mount(Mount.of(2, "twin", 1, Codec.longs(), singleton));
         assertThatThrownBy(twice::start).hasMessageContainingAll("\"twin\"", "is in use");
 
-        try (ZabNode unused = builder().mount(mount(singleton)).start()) {
+        try (var _ = builder().mount(mount(singleton)).start()) {
             var second = builder()
                     .storage(Storage.inMemory())
                     .transport(new InMemoryNetwork().transport(1))
@@ -321,7 +321,7 @@ class FirstMistakesTest {
         record Pay(String from, String to) {}
         record Swapped(String to, String from) {}
         var first = Mount.of(1, "bank", 1, Codec.records(Pay.class), new Ignoring<Pay>());
-        try (ZabNode unused = builder().mount(first).start()) {
+        try (var _ = builder().mount(first).start()) {
             first.propose(new Pay("ann", "bob")).get();
         }
 
@@ -331,7 +331,7 @@ class FirstMistakesTest {
 
     private long deposit(Account account, long amount) throws Exception {
         var mount = mount(account);
-        try (ZabNode unused = builder().mount(mount).start()) {
+        try (var _ = builder().mount(mount).start()) {
             return mount.propose(amount).get();
         }
     }
@@ -380,7 +380,7 @@ class FirstMistakesTest {
         });
 
         assertThat(nextProblem()).contains("addListener");
-        try (ZabNode unused = builder.start()) {
+        try (var _ = builder.start()) {
             last.get(30, SECONDS);
             assertThat(calls).startsWith("set", "added").doesNotContain("replaced");
         }
@@ -389,7 +389,7 @@ class FirstMistakesTest {
     @Test
     void typedProposalReturnsTheZxidOfItsCommand() throws Exception {
         var mount = mount(new Account());
-        try (ZabNode unused = builder().mount(mount).start()) {
+        try (var _ = builder().mount(mount).start()) {
             AppliedCommand<Long> applied = mount.proposeWithZxid(5L).get();
 
             assertThat(applied.result()).isEqualTo(5);

@@ -54,7 +54,7 @@ class FlightRecordingTest {
                 stream.onEvent(this::keep);
                 stream.startAsync();
                 cluster.await("fsync and snapshot events", () -> {
-                    var unused = node.propose(bytes("x"));
+                    var _ = node.propose(bytes("x"));
                     return events.containsKey("io.zab.Fsync") && events.containsKey("io.zab.Snapshot");
                 });
 
@@ -62,7 +62,7 @@ class FlightRecordingTest {
                 do {
                     cluster.node(cluster.leader())
                             .transferLeadership()
-                            .exceptionally(refused -> null)
+                            .exceptionally(_ -> null)
                             .get();
                     cluster.awaitAllReady();
                 } while (node.status().epoch() == epoch);
@@ -70,7 +70,7 @@ class FlightRecordingTest {
 
                 machine.open.acquire();
                 try {
-                    var unused = node.propose(bytes("x"), Duration.ofMinutes(1));
+                    var _ = node.propose(bytes("x"), Duration.ofMinutes(1));
                     cluster.await("a stall event", () -> events.containsKey("io.zab.Stall"));
                 } finally {
                     machine.open.release();

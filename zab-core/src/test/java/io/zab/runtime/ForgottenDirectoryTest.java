@@ -36,7 +36,7 @@ class ForgottenDirectoryTest {
                 for (int i = 0; !stop.get(); i++) {
                     CompletableFuture<Applied> next = cluster.node(leader).propose(bytes("line " + i));
                     written.add(next);
-                    next.handle((applied, failure) -> "").join();
+                    next.handle((_, _) -> "").join();
                 }
             });
             writer.start();

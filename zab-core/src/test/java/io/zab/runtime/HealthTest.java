@@ -136,9 +136,9 @@ class HealthTest {
                     throw new IllegalStateException("broken on purpose");
                 }
             };
-            cluster.start(1, broken, builder -> {});
+            cluster.start(1, broken, _ -> {});
             awaitUnsafe(cluster, 1, "a cluster of 1 needs every node");
-            var unused = cluster.node(1).propose(bytes("x"));
+            var _ = cluster.node(1).propose(bytes("x"));
 
             cluster.await("not live", () -> !cluster.node(1).health().live().ok());
             assertThat(cluster.node(1).health().live().reason()).contains("broken on purpose");

@@ -41,7 +41,7 @@ class HeldUpgradeTest {
     private final InMemoryNetwork network = new InMemoryNetwork();
     private final Map<Integer, Storage> disks = new HashMap<>();
     private final Map<Integer, MountHost> hosts = new HashMap<>();
-    private Consumer<ZabNodeBuilder> voterSettings = builder -> {};
+    private Consumer<ZabNodeBuilder> voterSettings = _ -> {};
 
     @AfterEach
     void closeAll() {
@@ -72,7 +72,7 @@ class HeldUpgradeTest {
                 .peers(BackupNodes.THREE)
                 .dynamicMembership()
                 .memoryBudget(400 * MIB)
-                .storage(disks.computeIfAbsent(id, any -> Storage.inMemory()))
+                .storage(disks.computeIfAbsent(id, _ -> Storage.inMemory()))
                 .transport(network.transport(id))
                 .mount(Mount.withListener(300, "sum", version, Codec.longs(), new BackupNodes.Sum(), listener));
         if (id == OBSERVER) {
@@ -223,7 +223,7 @@ class HeldUpgradeTest {
     void observerServesAfterAHigherLimitAndBudgetWereUndone() {
         voterSettings = builder -> builder.payloadBytesMax(16 * MIB).memoryBudget(2000 * MIB);
         found(1, 2, 3);
-        voterSettings = builder -> {};
+        voterSettings = _ -> {};
         rollOut(2);
 
         found(OBSERVER);

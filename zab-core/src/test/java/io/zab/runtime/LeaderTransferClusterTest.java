@@ -68,9 +68,9 @@ class LeaderTransferClusterTest {
                 ended.complete(null);
                 return;
             }
-            CompletableFuture<Void> unused = cluster.node(at)
+            CompletableFuture<Void> _ = cluster.node(at)
                     .propose(bytes(name + number))
-                    .handleAsync((applied, cause) -> {
+                    .handleAsync((_, cause) -> {
                         int next = number + 1;
                         int to = at;
                         if (cause == null) {
@@ -270,8 +270,8 @@ class LeaderTransferClusterTest {
                             throw new IllegalStateException("thrown by a test");
                         }
                     },
-                    builder -> {});
-            CompletableFuture<Applied> unused = node.propose(bytes("x"));
+                    _ -> {});
+            var _ = node.propose(bytes("x"));
             cluster.await("it has stopped", () -> node.status().failure() != null);
 
             assertFails(node.transferLeadership(), "thrown by a test");
@@ -333,7 +333,7 @@ class LeaderTransferClusterTest {
             cluster.network.delay(Duration.ofMinutes(5));
             ZabNode node = cluster.node(leader);
             Zxid before = node.status().lastZxid();
-            CompletableFuture<Applied> unused = node.propose(bytes("not yet"));
+            var _ = node.propose(bytes("not yet"));
             cluster.await("it is proposed", () -> node.status().lastZxid().isAfter(before));
             for (int i = 0; i < 64; i++) {
                 transfers.add(cluster.node(leader).transferLeadership());

@@ -93,7 +93,7 @@ class MemoryBudgetTest {
                 // A busy machine may defeat the transfer. The proposals must succeed under any leader.
                 cluster.node(cluster.leader())
                         .transferLeadership(PeerId.of(leader))
-                        .handle((done, failure) -> done)
+                        .handle((done, _) -> done)
                         .get(1, TimeUnit.MINUTES);
                 List<CompletableFuture<?>> results = new ArrayList<>();
                 for (int i = 0; i < 6; i++) {

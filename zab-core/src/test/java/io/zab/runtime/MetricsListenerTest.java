@@ -138,7 +138,7 @@ class MetricsListenerTest {
                 @Override
                 public synchronized Snapshot snapshot() {
                     boolean fails = !lines().isEmpty();
-                    return out -> {
+                    return _ -> {
                         if (fails) {
                             throw new IOException("fails on purpose");
                         }
@@ -150,7 +150,7 @@ class MetricsListenerTest {
             node.addMetricsListener(recorder);
 
             cluster.await("a failed snapshot", () -> {
-                var unused = node.propose(bytes("x"));
+                var _ = node.propose(bytes("x"));
                 return recorder.events.contains("snapshot fails on purpose");
             });
         }

@@ -139,10 +139,10 @@ class MountTest {
         startAll(1);
         add(1, 0);
         CompletableFuture<Void> replicated = new CompletableFuture<>();
-        var unused = cluster.node(1).readLocal(replicated::join);
+        var _ = cluster.node(1).readLocal(replicated::join);
         try {
             for (int i = 0; i < 1_000; i++) {
-                var unusedSum = sums.get(1).propose(new Command.Add(1), WAIT);
+                var _ = sums.get(1).propose(new Command.Add(1), WAIT);
             }
             cluster.await(
                     "the whole batch on another node",
@@ -308,7 +308,7 @@ class MountTest {
                         return;
                     }
                 }
-            } catch (NoSuchFileException replaced) {
+            } catch (NoSuchFileException _) {
                 // The node has deleted it for a newer one.
             }
         }
@@ -323,8 +323,7 @@ class MountTest {
         Mount<Command, Long, Sum> first = sum(1);
         Journal journal = new Journal();
         long total;
-        try (ZabNode unused =
-                single(directory).stateMachine(journal).mount(first).start()) {
+        try (var _ = single(directory).stateMachine(journal).mount(first).start()) {
             awaitSnapshot(
                     directory, 100_000, () -> first.propose(new Command.Add(1)).get());
             total = first.<Long>read(sum -> sum.total).get();
@@ -332,8 +331,7 @@ class MountTest {
 
         Mount<Command, Long, Sum> second = sum(1);
         Journal restored = new Journal();
-        try (ZabNode unused =
-                single(directory).stateMachine(restored).mount(second).start()) {
+        try (var _ = single(directory).stateMachine(restored).mount(second).start()) {
             assertThat(second.<Long>read(sum -> sum.total).get()).isEqualTo(total);
             assertThat(restored.lines()).isNotEmpty().isEqualTo(journal.lines());
         }

@@ -41,7 +41,7 @@ class MoveLeadershipTest {
         cluster.await(
                 "a transfer to peer " + target,
                 () -> node.moveLeadership(PeerId.of(target))
-                        .handle((done, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .join());
         assertThat(node.status().leader()).isEqualTo(PeerId.of(target));
         cluster.await("the new leader", () -> cluster.leader() == target);
@@ -58,7 +58,7 @@ class MoveLeadershipTest {
 
     @Test
     void everyVoterCanMoveTheLeadership() {
-        start(builder -> {});
+        start(_ -> {});
         assertMoves(cluster.follower(), cluster.follower());
         assertMoves(cluster.follower(), cluster.followers().get(1));
         assertMoves(cluster.follower(), cluster.leader());
@@ -82,7 +82,7 @@ class MoveLeadershipTest {
 
     @Test
     void moveFailsWhenTheLinkBreaks() {
-        start(builder -> {});
+        start(_ -> {});
         CompletableFuture<Void> move = sendUnanswered(cluster.follower());
         cluster.network.cut(cluster.follower(), cluster.leader());
         assertThatThrownBy(move::get)
@@ -92,7 +92,7 @@ class MoveLeadershipTest {
 
     @Test
     void moveFailsDuringAndAfterClose() {
-        start(builder -> {});
+        start(_ -> {});
         int follower = cluster.follower();
         CompletableFuture<Void> move = sendUnanswered(follower);
         cluster.close(follower);

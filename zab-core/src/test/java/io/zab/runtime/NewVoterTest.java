@@ -117,14 +117,14 @@ class NewVoterTest {
         VoterChange addition = VoterChange.create().add(3);
 
         cluster.await("the refusal", () -> {
-            var unused = cluster.node(cluster.leader())
+            var _ = cluster.node(cluster.leader())
                     .transferLeadership(PeerId.of(1))
-                    .handle((done, failure) -> done)
+                    .handle((done, _) -> done)
                     .join();
             return cluster.node(1)
                     .admin()
                     .change(addition, SHORT)
-                    .handle((members, failure) -> String.valueOf(failure))
+                    .handle((_, failure) -> String.valueOf(failure))
                     .join()
                     .contains("peer 3 runs without version 2 of mount 1 (\"sum\")");
         });

@@ -44,7 +44,7 @@ class OnlineBackupTest extends BackupFixture {
                 return view;
             }
         };
-        return nodes.start("1", 1, ONE, journal, builder -> {});
+        return nodes.start("1", 1, ONE, journal, _ -> {});
     }
 
     @Test
@@ -129,7 +129,7 @@ class OnlineBackupTest extends BackupFixture {
 
     @Test
     void keepsAFileThatAppearsWhileTheBackupIsWritten() throws IOException {
-        Running source = startWith(out -> Files.writeString(file, "precious"));
+        Running source = startWith(_ -> Files.writeString(file, "precious"));
 
         assertThatThrownBy(() -> source.backUp(file)).hasMessageContaining("already exists");
         assertThat(file).hasContent("precious");
@@ -151,7 +151,7 @@ class OnlineBackupTest extends BackupFixture {
     @Test
     void failsAtTheDeadlineWhileTheViewHangs() {
         Semaphore resume = new Semaphore(0);
-        Running source = startWith(out -> resume.acquireUninterruptibly());
+        Running source = startWith(_ -> resume.acquireUninterruptibly());
         source.write("ready");
 
         assertThatThrownBy(source.node().admin().backup(file, Duration.ofMillis(300))::join)
@@ -166,7 +166,7 @@ class OnlineBackupTest extends BackupFixture {
     void refusesAFifthBackupAndEndsTheOthersWhenTheNodeCloses() {
         Semaphore writing = new Semaphore(0);
         CompletableFuture<Void> failed = new CompletableFuture<>();
-        Running source = startWith(out -> {
+        Running source = startWith(_ -> {
             writing.release();
             failed.join();
         });
@@ -176,8 +176,8 @@ class OnlineBackupTest extends BackupFixture {
         }
         BackupNodes.await("four backups to write", () -> writing.availablePermits() == 4);
         assertThatThrownBy(() -> source.backUp(file)).hasCauseInstanceOf(OverloadedException.class);
-        var unused = CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
-                .whenComplete((none, failure) -> failed.complete(null));
+        var _ = CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
+                .whenComplete((_, _) -> failed.complete(null));
 
         source.node().close();
 
@@ -206,7 +206,7 @@ class OnlineBackupTest extends BackupFixture {
                 return out -> {
                     try {
                         out.write(new byte[2 << 20]);
-                    } catch (IOException swallowed) {
+                    } catch (IOException _) {
                         // As a PrintStream would.
                     }
                 };

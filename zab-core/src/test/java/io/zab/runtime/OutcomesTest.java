@@ -291,7 +291,7 @@ public class OutcomesTest {
     void cancellingFutureDoesNotWithdrawProposal() throws Exception {
         try (RuntimeCluster cluster = new RuntimeCluster("cancel", 1)) {
             Held held = new Held();
-            ZabNode node = cluster.start(1, held, b -> {});
+            ZabNode node = cluster.start(1, held, _ -> {});
             node.awaitReady(Duration.ofSeconds(20));
             CompletableFuture<Applied> cancelled = node.propose(bytes("cancelled"));
             CompletableFuture<Applied> next = node.propose(bytes("next"));

@@ -53,7 +53,7 @@ class PartialSalvageTest extends BackupFixture {
     @Test
     void recoversFromATransactionThatThrows() throws IOException {
         Fragile fragile = new Fragile();
-        Running node = nodes.start("1", 1, ONE, fragile, builder -> {});
+        Running node = nodes.start("1", 1, ONE, fragile, _ -> {});
         node.write("kept");
         State kept = node.state();
         assertThat(node.node().propose(Journal.bytes("!\033\\é"))).failsWithin(BackupNodes.LONG);
@@ -76,7 +76,7 @@ class PartialSalvageTest extends BackupFixture {
         assertThat(contents(data())).isEqualTo(before);
 
         nodes.restore(file, "new", NOW, 0);
-        Running restored = nodes.start("new", 1, THREE, new Fragile(), builder -> {});
+        Running restored = nodes.start("new", 1, THREE, new Fragile(), _ -> {});
         assertThat(restored.state()).isEqualTo(kept);
         assertThat(nodes.start("new-2", 2, THREE).state()).isEqualTo(kept);
         assertThat(restored.write("next")).isGreaterThan(bad);

@@ -176,11 +176,11 @@ class ProposalsFromApplyTest {
         inApply = () -> {
             throw new CommandRejectedException("no");
         };
-        assertThat(sum.propose(TRIGGER).handle((total, failure) -> failure).join())
+        assertThat(sum.propose(TRIGGER).handle((_, failure) -> failure).join())
                 .isInstanceOf(CommandRejectedException.class);
 
-        assertThat(sum.read(it -> sum.propose(1L)).join().join()).isEqualTo(1);
-        assertThat(sum.readLocal(it -> sum.propose(1L)).join().join()).isEqualTo(2);
+        assertThat(sum.read(_ -> sum.propose(1L)).join().join()).isEqualTo(1);
+        assertThat(sum.readLocal(_ -> sum.propose(1L)).join().join()).isEqualTo(2);
     }
 
     @Test
@@ -191,7 +191,7 @@ class ProposalsFromApplyTest {
         inApply = staged::join;
         CompletableFuture<String> thread = new CompletableFuture<>();
 
-        var next = sum.propose(TRIGGER).thenCompose(total -> {
+        var next = sum.propose(TRIGGER).thenCompose(_ -> {
             thread.complete(Thread.currentThread().getName());
             return sum.propose(1L);
         });

@@ -125,7 +125,7 @@ class ReadsTest {
                             throw new IllegalStateException(e);
                         }
                     })
-                    .thenApply(any -> Thread.currentThread().getName());
+                    .thenApply(_ -> Thread.currentThread().getName());
             added.countDown();
             assertThat(get(callback)).isEqualTo(prefix + "-callback");
         }
@@ -169,7 +169,7 @@ class ReadsTest {
     @Test
     void onlyLocalReadsSucceedWithoutQuorum() throws Exception {
         try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
-            ZabNode node = lastSurvivor(cluster, builder -> {});
+            ZabNode node = lastSurvivor(cluster, _ -> {});
 
             CompletableFuture<Integer> linear = node.read(() -> 1, Duration.ofMillis(50));
             assertThat(get(node.readLocal(() -> 2))).isEqualTo(2);
@@ -329,7 +329,7 @@ class ReadsTest {
                             throw new IllegalStateException("thrown by a test");
                         }
                     },
-                    builder -> {});
+                    _ -> {});
             node.awaitReady(Duration.ofSeconds(20));
             CompletableFuture<?> write = node.propose(bytes("x"));
             cluster.await("it is committed", () -> node.status().committedZxid().counter() > 2);

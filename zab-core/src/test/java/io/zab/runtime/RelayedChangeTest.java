@@ -44,7 +44,7 @@ class RelayedChangeTest extends BackupFixture {
         second.admin().change(GROW, LONG).join();
         Members seen = second.admin()
                 .change(VoterChange.create().remove(1), LONG)
-                .thenApply(done -> second.admin().members())
+                .thenApply(_ -> second.admin().members())
                 .join();
 
         assertThat(seen.voters()).containsExactly(PeerId.of(2), PeerId.of(3));
@@ -85,7 +85,7 @@ class RelayedChangeTest extends BackupFixture {
         BackupNodes.await("the cause", () -> {
             String failure = leader.admin()
                     .change(GROW, Duration.ofMillis(200))
-                    .handle((members, e) -> String.valueOf(e))
+                    .handle((_, e) -> String.valueOf(e))
                     .join();
             return failure.contains("peer 3 is running")
                     && failure.contains("misspelled")

@@ -51,7 +51,7 @@ class RequestedVersionTest {
                 .peers(peers)
                 .dynamicMembership()
                 .proposeTimeout(BackupNodes.LONG)
-                .storage(disks.computeIfAbsent(id, any -> Storage.inMemory()))
+                .storage(disks.computeIfAbsent(id, _ -> Storage.inMemory()))
                 .transport(network.transport(id))
                 .mount(Mount.withListener(1, "sum", version, Codec.longs(), new BackupNodes.Sum(), listener));
         (id == 9 ? builder.observer() : builder).start();

@@ -79,7 +79,7 @@ class RolledBackClusterTest {
             while (cluster.leader() != id) {
                 CompletableFuture<Void> transfer =
                         cluster.node(cluster.leader()).transferLeadership(PeerId.of(id));
-                assertThat(transfer.handle((done, cause) -> true).get(20, TimeUnit.SECONDS))
+                assertThat(transfer.handle((_, _) -> true).get(20, TimeUnit.SECONDS))
                         .isTrue();
             }
             cluster.await(

@@ -101,7 +101,7 @@ final class RuntimeCluster implements AutoCloseable {
     }
 
     ZabNode start(int id) {
-        return start(id, builder -> {});
+        return start(id, _ -> {});
     }
 
     /** Starts a peer on its previous storage, with a new, empty state machine. */
@@ -115,7 +115,7 @@ final class RuntimeCluster implements AutoCloseable {
                 .cluster(name)
                 .id(id)
                 .peers(peers())
-                .storage(storages.computeIfAbsent(id, any -> Storage.inMemory()))
+                .storage(storages.computeIfAbsent(id, _ -> Storage.inMemory()))
                 .transport(network.transport(id))
                 .stateMachine(journal)
                 .listener(recorder);

@@ -143,7 +143,7 @@ class SalvageTest extends BackupFixture {
             Zxid committed =
                     node.propose(Journal.bytes("second"), patient).join().zxid();
             cluster.network.cutOneWay(leader, 3 - leader);
-            var unused = node.propose(Journal.bytes("uncommitted"), patient);
+            var _ = node.propose(Journal.bytes("uncommitted"), patient);
             cluster.await("the write", () -> node.status().durableZxid().isAfter(committed));
             cluster.network.cut(1, 2);
             cluster.close();

@@ -64,7 +64,7 @@ class SlowStartTest {
 
     private ZabNode restart(int id, Journal journal) {
         cluster.close(id);
-        return cluster.start(id, journal, builder -> {});
+        return cluster.start(id, journal, _ -> {});
     }
 
     private void awaitReason(ZabNode node, String text) {
@@ -77,7 +77,7 @@ class SlowStartTest {
         ZabNode leader = cluster.node(cluster.leader());
         int slow = cluster.follower();
         IntStream.range(0, 1000)
-                .mapToObj(line -> leader.propose(Journal.bytes("line")))
+                .mapToObj(_ -> leader.propose(Journal.bytes("line")))
                 .toList()
                 .forEach(CompletableFuture::join);
         awaitReason(restart(slow, new SlowJournal()), "replaying the log: ");
@@ -86,7 +86,7 @@ class SlowStartTest {
         cluster.await(
                 "a transfer to the replaying node",
                 () -> leader.transferLeadership(PeerId.of(slow))
-                        .handle((done, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .join());
 
         assertThat(cluster.node(cluster.leader()).status().epoch()).isGreaterThan(epoch + 1);

@@ -62,14 +62,13 @@ class StalledDiskTest {
         }
 
         private static <T> T proxy(Class<T> kind, Call call) {
-            return kind.cast(Proxy.newProxyInstance(
-                    kind.getClassLoader(), new Class<?>[] {kind}, (proxy, method, args) -> {
-                        try {
-                            return call.make(method, args);
-                        } catch (InvocationTargetException e) {
-                            throw e.getCause();
-                        }
-                    }));
+            return kind.cast(Proxy.newProxyInstance(kind.getClassLoader(), new Class<?>[] {kind}, (_, method, args) -> {
+                try {
+                    return call.make(method, args);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            }));
         }
 
         void hold() {

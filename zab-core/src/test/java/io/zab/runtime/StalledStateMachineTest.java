@@ -37,7 +37,7 @@ class StalledStateMachineTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -84,7 +84,7 @@ class StalledStateMachineTest {
         ZabNode node = cluster.node(id);
         machines.get(id).lock.acquire();
         Callable<Throwable> propose = () -> node.propose(new byte[1], Duration.ofMillis(100))
-                .handle((applied, failure) -> failure)
+                .handle((_, failure) -> failure)
                 .get();
         CompletableFuture<Applied> slow = node.propose(new byte[1], WAIT);
         cluster.await("a blocked apply", machines.get(id).lock::hasQueuedThreads);

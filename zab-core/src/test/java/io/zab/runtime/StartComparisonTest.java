@@ -92,7 +92,7 @@ class StartComparisonTest {
                 .id(id)
                 .peers(BackupNodes.THREE)
                 .dynamicMembership()
-                .storage(disks.computeIfAbsent(id, any -> Storage.inMemory()))
+                .storage(disks.computeIfAbsent(id, _ -> Storage.inMemory()))
                 .transport(network.transport(id));
         mounts.forEach(builder::mount);
         nodes.put(id, (id > 3 ? builder.observer() : builder).start());

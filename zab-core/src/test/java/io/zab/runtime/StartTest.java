@@ -112,7 +112,7 @@ class StartTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -138,7 +138,7 @@ class StartTest {
     @Test
     void instanceWithAnEmptySnapshotMayNotBeShared() {
         StateMachine machine = new Forwarding(() -> {});
-        try (ZabNode unused = startInMemory("a", machine)) {
+        try (var _ = startInMemory("a", machine)) {
             assertThatThrownBy(() -> startInMemory("b", machine).close()).hasMessageContaining("is in use");
         }
     }

@@ -51,7 +51,7 @@ class StateMachineTest {
     @Takes(RuntimeMark.STATE_MACHINE_FAILED)
     void throwingStateMachineStopsOnlyItsNodeAndReportsOnce() throws Exception {
         try (RuntimeCluster cluster = new RuntimeCluster("poison", 3)) {
-            cluster.start(1, new Poisoned(), builder -> {});
+            cluster.start(1, new Poisoned(), _ -> {});
             cluster.start(2);
             cluster.start(3);
             cluster.awaitAllReady();
@@ -113,7 +113,7 @@ class StateMachineTest {
                 });
         for (Journal journal : broken) {
             try (RuntimeCluster cluster = new RuntimeCluster("error", 1)) {
-                ZabNode node = cluster.start(1, journal, builder -> {});
+                ZabNode node = cluster.start(1, journal, _ -> {});
                 CompletableFuture<Applied> future = node.propose(bytes("x"));
 
                 cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
@@ -133,7 +133,7 @@ class StateMachineTest {
             }
         };
         try (RuntimeCluster cluster = new RuntimeCluster("memory", 1)) {
-            ZabNode node = cluster.start(1, journal, builder -> {});
+            ZabNode node = cluster.start(1, journal, _ -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
             cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
@@ -165,7 +165,7 @@ class StateMachineTest {
             }
         };
         try (RuntimeCluster cluster = new RuntimeCluster("words", 1)) {
-            ZabNode node = cluster.start(1, journal, builder -> {});
+            ZabNode node = cluster.start(1, journal, _ -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
             cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
@@ -191,7 +191,7 @@ class StateMachineTest {
                         return super.apply(transaction);
                     }
                 };
-                cluster.start(id, slow, builder -> {});
+                cluster.start(id, slow, _ -> {});
             }
             cluster.awaitAllReady();
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
@@ -330,7 +330,7 @@ class StateMachineTest {
         Journal journal = new Journal() {
             @Override
             public Snapshot snapshot() {
-                return out -> {
+                return _ -> {
                     tried.incrementAndGet();
                     throw new IOException("thrown by a test");
                 };
@@ -359,11 +359,11 @@ class StateMachineTest {
             @Override
             public Snapshot snapshot() {
                 CompletableFuture<Void> write = writes.get(taken.getAndIncrement());
-                return out -> write.join();
+                return _ -> write.join();
             }
         };
         try (RuntimeCluster cluster = new RuntimeCluster("requested", 1)) {
-            ZabNode node = cluster.start(1, journal, builder -> {});
+            ZabNode node = cluster.start(1, journal, _ -> {});
             cluster.awaitAllReady();
             var first = node.admin().takeSnapshot(Duration.ofMinutes(1));
             cluster.await("the first snapshot", () -> taken.get() == 1);
@@ -426,7 +426,7 @@ class StateMachineTest {
                 }
             };
 
-            cluster.start(1, broken, builder -> {});
+            cluster.start(1, broken, _ -> {});
 
             cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
             assertThat(cluster.recorder(1).fatal.get(0)).hasMessageContaining("could not restore the snapshot at 1:");

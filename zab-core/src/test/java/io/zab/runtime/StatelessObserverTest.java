@@ -242,7 +242,7 @@ class StatelessObserverTest {
             return Files.readSymbolicLink(descriptor.toPath())
                     .toString()
                     .contains(directory.getFileName() + "/zab-scratch-");
-        } catch (IOException closedMeanwhile) {
+        } catch (IOException _) {
             return false;
         }
     }

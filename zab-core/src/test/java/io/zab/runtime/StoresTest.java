@@ -23,7 +23,7 @@ class StoresTest {
         FileDisk real = new FileDisk(directory);
         AtomicBoolean noMemory = new AtomicBoolean(true);
         Disk disk = (Disk) Proxy.newProxyInstance(
-                StoresTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, args) -> {
+                StoresTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (_, method, args) -> {
                     if (noMemory.get() && method.getName().equals("list")) {
                         throw new OutOfMemoryError("thrown by a test");
                     }

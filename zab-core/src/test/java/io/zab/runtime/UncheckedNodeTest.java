@@ -39,7 +39,7 @@ class UncheckedNodeTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -59,7 +59,7 @@ class UncheckedNodeTest {
                         .id(id)
                         .peers(BackupNodes.THREE)
                         .holdUpgrades(true)
-                        .storage(disks.computeIfAbsent(id, any -> Storage.inMemory()))
+                        .storage(disks.computeIfAbsent(id, _ -> Storage.inMemory()))
                         .transport(network.transport(id))
                         .mount(mount)
                         .start());

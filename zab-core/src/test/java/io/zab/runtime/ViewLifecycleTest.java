@@ -119,7 +119,7 @@ class ViewLifecycleTest {
     @Tag("integration")
     void restoreCancelsSnapshotAndWaitsForItsView() {
         database.endless = true;
-        var unused = follower.admin().takeSnapshot(WAIT);
+        var _ = follower.admin().takeSnapshot(WAIT);
         awaitEndlessView();
 
         forceTransfer();
@@ -167,7 +167,7 @@ class ViewLifecycleTest {
         Semaphore mayReturn = new Semaphore(0);
         database.onFailedWrite = mayReturn::acquireUninterruptibly;
         database.endless = true;
-        var unused = follower.admin().takeSnapshot(WAIT);
+        var _ = follower.admin().takeSnapshot(WAIT);
         awaitEndlessView();
 
         forceTransfer();

@@ -52,14 +52,14 @@ class WaitingCallersTest {
                     attached.acquireUninterruptibly();
                     return 0;
                 })
-                .thenApply(any -> body.get());
+                .thenApply(_ -> body.get());
         attached.release();
         return stage;
     }
 
     private void blockCallbacks(ZabNode node) throws InterruptedException {
         CountDownLatch blocked = new CountDownLatch(1);
-        var unused = inCallback(node, () -> {
+        var _ = inCallback(node, () -> {
             blocked.countDown();
             callbackGate.acquireUninterruptibly();
             return 0;
@@ -71,7 +71,7 @@ class WaitingCallersTest {
     private void assertQueuedTaskRunsOnAnotherWorker(Callable<?> wait) throws Exception {
         AtomicReference<Thread> waiter = new AtomicReference<>();
         CompletableFuture<Thread> runner = new CompletableFuture<>();
-        var unused = pool.submit(() -> {
+        var _ = pool.submit(() -> {
             waiter.set(Thread.currentThread());
             var queued = CompletableFuture.runAsync(() -> runner.complete(Thread.currentThread()), pool);
             return List.of(queued, wait.call());
@@ -96,7 +96,7 @@ class WaitingCallersTest {
             alone.awaitReady(LONG);
             return 0;
         });
-        var unused = alone.propose(PAYLOAD, LONG);
+        var _ = alone.propose(PAYLOAD, LONG);
         assertQueuedTaskRunsOnAnotherWorker(() -> alone.propose(PAYLOAD, LONG).isDone());
     }
 
@@ -105,11 +105,10 @@ class WaitingCallersTest {
         ZabNode node = startAll();
         CompletableFuture<Boolean> ordered = inCallback(node, () -> {
             Applied first = node.propose(PAYLOAD).join();
-            Applied second = node.readBarrier()
-                    .thenCompose(reached -> node.propose(PAYLOAD))
-                    .join();
+            Applied second =
+                    node.readBarrier().thenCompose(_ -> node.propose(PAYLOAD)).join();
             CompletableFuture<Applied> third = node.propose(PAYLOAD);
-            CompletableFuture.allOf(third, node.readBarrier().thenCompose(reached -> node.readBarrier()))
+            CompletableFuture.allOf(third, node.readBarrier().thenCompose(_ -> node.readBarrier()))
                     .join();
             return first.zxid().compareTo(second.zxid()) < 0
                     && second.zxid().compareTo(third.join().zxid()) < 0;
@@ -126,7 +125,7 @@ class WaitingCallersTest {
                 () -> CompletableFuture.allOf(IntStream.range(0, 100)
                                 .mapToObj(i -> node.propose(PAYLOAD).thenRun(() -> order.add(i)))
                                 .toArray(CompletableFuture[]::new))
-                        .thenApply(none -> true)
+                        .thenApply(_ -> true)
                         .join());
         assertThat(done.get()).isTrue();
         assertThat(order).hasSize(100).isSorted();
@@ -150,9 +149,7 @@ class WaitingCallersTest {
     void waiterDoesNotRunStagesWhileACallbackBlocks() throws Exception {
         ZabNode node = startAll();
         blockCallbacks(node);
-        assertThat(node.propose(PAYLOAD)
-                        .thenApply(applied -> Thread.currentThread())
-                        .get())
+        assertThat(node.propose(PAYLOAD).thenApply(_ -> Thread.currentThread()).get())
                 .isNotSameAs(Thread.currentThread());
     }
 

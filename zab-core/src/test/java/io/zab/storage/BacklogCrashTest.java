@@ -86,7 +86,7 @@ class BacklogCrashTest {
         List<Batch> history = new ArrayList<>(Histories.all(store, Zxid.NONE));
 
         Mailbox<Input> reports = new Mailbox<>();
-        LogThread log = LogThreads.of(store, reports, (reason, what, cause) -> {}, new NodeLog("test", Histories.PEER));
+        LogThread log = LogThreads.of(store, reports, (_, _, _) -> {}, new NodeLog("test", Histories.PEER));
         for (int i = 0; i < 9; i++) {
             leader.ops.clear();
             leader.propose("x".repeat(900_000));

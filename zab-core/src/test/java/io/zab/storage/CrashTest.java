@@ -231,7 +231,7 @@ class CrashTest {
                 }
             }
             store.close();
-        } catch (CrashingDisk.PowerLoss e) {
+        } catch (CrashingDisk.PowerLoss _) {
             // expected
         }
         return possible;
@@ -451,7 +451,7 @@ class CrashTest {
         DiskStore store;
         try {
             store = Histories.open(disk, SEGMENT_BYTES);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
         try {
@@ -465,7 +465,7 @@ class CrashTest {
             }
             store.close();
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             if (!last(disk).endsWith(".written")) { // a failed snapshot write does not stop the log
                 assertThatThrownBy(store::sync).isInstanceOf(IOException.class).hasMessageContaining("failed before");
             }
@@ -482,7 +482,7 @@ class CrashTest {
             boolean crashed = false;
             try {
                 Histories.open(disk, SEGMENT_BYTES);
-            } catch (CrashingDisk.PowerLoss e) {
+            } catch (CrashingDisk.PowerLoss _) {
                 crashed = true;
             }
             if (!crashed) {

@@ -172,7 +172,7 @@ final class CrashingDisk implements Disk {
     }
 
     private static Content copyOf(Content content, TreeMap<Integer, Content> copies) {
-        return copies.computeIfAbsent(System.identityHashCode(content), key -> content.copy());
+        return copies.computeIfAbsent(System.identityHashCode(content), _ -> content.copy());
     }
 
     private void change(NameChange change) {

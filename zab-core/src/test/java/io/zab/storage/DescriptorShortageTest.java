@@ -40,7 +40,7 @@ class DescriptorShortageTest {
 
     private Disk disk() {
         return (Disk) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (_, method, arguments) -> {
                     if (opensFail && method.getName().startsWith("open")) {
                         if (failedOpenCreatesFile) {
                             method.invoke(memory, arguments);
@@ -139,7 +139,7 @@ class DescriptorShortageTest {
                 while (taken.size() < count) {
                     taken.add(FileChannel.open(Path.of("/dev/null")));
                 }
-            } catch (FileSystemException e) {
+            } catch (FileSystemException _) {
                 // None is left.
             }
             return taken;

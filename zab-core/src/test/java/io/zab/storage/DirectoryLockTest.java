@@ -186,7 +186,7 @@ class DirectoryLockTest {
             try (FileDisk disk = new FileDisk(directory)) {
                 disk.lock(args[0]);
                 report(true);
-            } catch (DataDirectoryException e) {
+            } catch (DataDirectoryException _) {
                 report(false);
             }
         }

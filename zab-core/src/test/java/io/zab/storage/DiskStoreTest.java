@@ -160,7 +160,7 @@ class DiskStoreTest {
 
     private static <T> T recordsClosing(Class<T> type, T of, String name, List<String> closed) {
         return type.cast(Proxy.newProxyInstance(
-                DiskStoreTest.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                DiskStoreTest.class.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     if (method.getName().equals("close")) {
                         closed.add(name);
                     }

@@ -81,7 +81,7 @@ final class FailingDisk {
         return Proxy.newProxyInstance(
                 FailingDisk.class.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> handler.handle(method, arguments));
+                (_, method, arguments) -> handler.handle(method, arguments));
     }
 
     private static Object call(Object on, Method method, Object[] arguments) throws Throwable {

@@ -56,7 +56,7 @@ class LeftoverFilesTest {
                         random,
                         1 + seed % 12,
                         () -> disk.names().stream()
-                                .filter(name -> random.nextInt(4) == 0)
+                                .filter(_ -> random.nextInt(4) == 0)
                                 .forEach(name ->
                                         firstPass.put(name, disk.bytes(name).clone())));
             }

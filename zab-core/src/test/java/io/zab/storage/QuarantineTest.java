@@ -138,7 +138,7 @@ class QuarantineTest {
                 reopen(disk, SEGMENT_BYTES);
                 assertThat(operation).isGreaterThan(15);
                 return;
-            } catch (CrashingDisk.PowerLoss crash) {
+            } catch (CrashingDisk.PowerLoss _) {
                 for (int variant = 0; variant < VARIANTS; variant++) {
                     CrashingDisk after = disk.afterPowerLoss(random);
                     checkRecovers(after, Map.of(), "crash at " + operation);
@@ -162,7 +162,7 @@ class QuarantineTest {
                 reopen(disk, SEGMENT_BYTES);
                 assertThat(operation).isGreaterThan(15);
                 return;
-            } catch (CrashingDisk.PowerLoss crash) {
+            } catch (CrashingDisk.PowerLoss _) {
                 String at = where + ", crash at " + disk.operations().get(operation - 1);
                 checkRecovers(disk.afterKill(), before, at + ", killed");
                 killedAndThenWithoutPower(disk.afterKill(), before, at, random);
@@ -188,7 +188,7 @@ class QuarantineTest {
                     assertThat(again.recovered().storage()).as(at).isEqualTo(Histories.NEXT_STORAGE);
                     Quarantined.check(again, later, before, at);
                 }
-            } catch (CrashingDisk.PowerLoss crash) {
+            } catch (CrashingDisk.PowerLoss _) {
                 at += "at " + disk.operations().get(disk.operations().size() - 1);
                 checkRecovers(disk.afterPowerLoss(random), before, at);
             }
@@ -242,7 +242,7 @@ class QuarantineTest {
 
         Disk disk() {
             return (Disk) Proxy.newProxyInstance(
-                    QuarantineTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    QuarantineTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (_, method, arguments) -> {
                         boolean takesSpace = CHANGES.contains(method.getName())
                                 && (!method.getName().equals("open") || (boolean) arguments[1]);
                         if (takesSpace && --left <= 0) {
@@ -263,7 +263,7 @@ class QuarantineTest {
         CrashingDisk disk = stopped();
         List<String> names = disk.names();
         Disk unreadable = (Disk) Proxy.newProxyInstance(
-                QuarantineTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                QuarantineTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (_, method, arguments) -> {
                     Object result = method.invoke(disk, arguments);
                     return result instanceof DiskFile file
                                     && String.valueOf(arguments[0]).startsWith("log/")

@@ -59,7 +59,7 @@ class RecyclingCrashTest {
         try {
             run(log, pace);
             return false;
-        } catch (CrashingDisk.PowerLoss expected) {
+        } catch (CrashingDisk.PowerLoss _) {
             return true;
         }
     }
@@ -103,7 +103,7 @@ class RecyclingCrashTest {
                 Histories.open(killed, RecyclingLog.SEGMENT_BYTES);
                 assertThat(crashAt).isGreaterThan(5);
                 return;
-            } catch (CrashingDisk.PowerLoss expected) {
+            } catch (CrashingDisk.PowerLoss _) {
                 for (int variant = 0; variant < 8; variant++) {
                     log.checkRecovers(killed.afterPowerLoss(random(100L * crashAt + variant)), log.durable);
                 }

@@ -83,12 +83,12 @@ class RestoreCrashTest {
         Disk target = new InMemoryDisk();
         List<String> calls = new ArrayList<>();
         ClassLoader loader = getClass().getClassLoader();
-        Disk watched = (Disk) Proxy.newProxyInstance(loader, new Class<?>[] {Disk.class}, (disk, method, arguments) -> {
+        Disk watched = (Disk) Proxy.newProxyInstance(loader, new Class<?>[] {Disk.class}, (_, method, arguments) -> {
             Object result = method.invoke(target, arguments);
             if (!(result instanceof DiskFile) || !arguments[0].equals(Snapshots.path(ZXID))) {
                 return result;
             }
-            return Proxy.newProxyInstance(loader, new Class<?>[] {DiskFile.class}, (file, call, values) -> {
+            return Proxy.newProxyInstance(loader, new Class<?>[] {DiskFile.class}, (_, call, values) -> {
                 calls.add(call.getName());
                 return call.invoke(result, values);
             });
@@ -110,7 +110,7 @@ class RestoreCrashTest {
                 assertThat(startsRestored(disk.afterPowerLoss(new Random(operation)), true))
                         .isTrue();
                 return;
-            } catch (CrashingDisk.PowerLoss e) {
+            } catch (CrashingDisk.PowerLoss _) {
                 // Until the first file is durable, the directory may be as empty as before the restore.
                 boolean begun = disk.operations().contains("folder log");
                 startsRestored(disk.afterKill(), begun);

@@ -77,7 +77,7 @@ class RollbackMarkerTest {
             boolean crashed = false;
             try {
                 store.perform(new StoreOp.Condemn(REASON));
-            } catch (CrashingDisk.PowerLoss crash) {
+            } catch (CrashingDisk.PowerLoss _) {
                 crashed = true;
             }
             for (int variant = 0; variant < 6; variant++) {

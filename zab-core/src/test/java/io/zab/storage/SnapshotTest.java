@@ -178,16 +178,16 @@ class SnapshotTest {
     @Test
     void failedSnapshotCreationLeavesNoFileOpen() {
         List<String> calls = new ArrayList<>();
-        DiskFile full = (DiskFile) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {DiskFile.class}, (proxy, method, arguments) -> {
+        DiskFile full = (DiskFile)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {DiskFile.class}, (_, method, _) -> {
                     calls.add(method.getName());
                     if (method.getName().equals("write")) {
                         throw new IOException("No space left on device");
                     }
                     return null;
                 });
-        Disk opensIt = (Disk) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> full);
+        Disk opensIt = (Disk)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Disk.class}, (_, _, _) -> full);
 
         assertThatThrownBy(() -> new SnapshotOutput(opensIt, "snapshots/x.written", header(z(1, 6))))
                 .hasMessage("No space left on device");
@@ -197,13 +197,13 @@ class SnapshotTest {
     @Test
     void largeSnapshotIsSyncedInSmallSteps() throws IOException {
         List<String> calls = new ArrayList<>();
-        DiskFile file = (DiskFile) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {DiskFile.class}, (proxy, method, arguments) -> {
+        DiskFile file = (DiskFile)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {DiskFile.class}, (_, method, _) -> {
                     calls.add(method.getName());
                     return null;
                 });
-        Disk opensIt = (Disk) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> file);
+        Disk opensIt = (Disk)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Disk.class}, (_, _, _) -> file);
         SnapshotOutput out = new SnapshotOutput(opensIt, "snapshots/x.written", header(z(1, 6)));
 
         for (int step = 0; step < 3; step++) {

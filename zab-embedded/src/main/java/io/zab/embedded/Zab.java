@@ -114,7 +114,7 @@ import java.util.function.Consumer;
  * token permits it.
  */
 public final class Zab implements Recipes, AutoCloseable {
-    private static final Consumer<ZabNodeBuilder> NO_SETUP = builder -> {};
+    private static final Consumer<ZabNodeBuilder> NO_SETUP = _ -> {};
 
     /** Starts the work that {@link #finishBackgroundWork()} ends. */
     private final Coordination own;
@@ -151,7 +151,7 @@ public final class Zab implements Recipes, AutoCloseable {
     private static void changeHooks(Consumer<Runtime> change) {
         try {
             change.accept(Runtime.getRuntime());
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The JVM is already shutting down, so its hooks are fixed.
         }
     }
@@ -163,7 +163,7 @@ public final class Zab implements Recipes, AutoCloseable {
      * @param directory created if it is missing. The directory of a cluster with several voters is refused
      */
     public static Zab standalone(Path directory) {
-        return standalone(directory, builder -> {});
+        return standalone(directory, _ -> {});
     }
 
     /** Like {@link #standalone(Path)}, and lets {@code setup} add to the node. */
@@ -173,7 +173,7 @@ public final class Zab implements Recipes, AutoCloseable {
 
     /** Starts a standalone node for a test. It needs no directory, and loses its data when it is closed. */
     public static Zab inMemory() {
-        return inMemory(builder -> {});
+        return inMemory(_ -> {});
     }
 
     /** Like {@link #inMemory()}, and lets {@code setup} add to the node. */

@@ -76,7 +76,7 @@ class ClientTest {
             assertThatThrownBy(() ->
                             zab.inNamespace("mail").config().get("password").get())
                     .hasMessageContaining("outside the namespaces");
-            assertThatThrownBy(() -> Zab.start(settings, builder -> {})).hasMessageContaining("no builder");
+            assertThatThrownBy(() -> Zab.start(settings, _ -> {})).hasMessageContaining("no builder");
         }
         assertThat(zab.health().live().ok()).isFalse();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -125,8 +125,8 @@ class ClientTest {
         try (Zab zab = Zab.start(settings)) {
             assertThat(zab.startupCheck().ok()).isTrue();
             AutoCloseable work = kind.equals("job")
-                    ? zab.job("import", Schedule.every(Duration.ofDays(1))).run(run -> {})
-                    : zab.queue("orders", Codec.strings()).consume(1, message -> {});
+                    ? zab.job("import", Schedule.every(Duration.ofDays(1))).run(_ -> {})
+                    : zab.queue("orders", Codec.strings()).consume(1, _ -> {});
             while (zab.startupCheck().ok()) {
                 assertThat(Thread.interrupted()).isFalse();
                 LockSupport.parkNanos(10_000_000);

@@ -33,8 +33,8 @@ class CloseTest {
         Zab zab = Zab.standalone(directory);
         WorkQueue<String> queue = zab.queue("mail", Codec.strings());
         queue.offer("hello").get();
-        queue.consume(1, delivery -> work(zab, running, finish));
-        zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> work(zab, running, finish));
+        queue.consume(1, _ -> work(zab, running, finish));
+        zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(_ -> work(zab, running, finish));
         running.await();
         // Neither result is kept, as in an application that relies on Zab to close them.
         System.gc();
@@ -91,11 +91,11 @@ class CloseTest {
         try (Zab zab = Zab.inMemory()) {
             CompletableFuture<String> handledBy = new CompletableFuture<>();
             WorkQueue<String> queue = zab.coordination().queue("mail", Codec.strings());
-            queue.consume(1, delivery -> handledBy.complete("old"));
+            queue.consume(1, _ -> handledBy.complete("old"));
 
             zab.coordination().finishBackgroundWork();
 
-            queue.consume(1, delivery -> handledBy.complete("new"));
+            queue.consume(1, _ -> handledBy.complete("new"));
             queue.offer("hello").get();
             assertThat(handledBy.get()).isEqualTo("new");
         }
@@ -109,9 +109,9 @@ class CloseTest {
             for (int round = 0; round < 100; round++) {
                 for (int i = 0; i < 100; i++) {
                     closed.add(new WeakReference<>(
-                            zab.queue("mail", Codec.strings()).consume(1, delivery -> {})));
+                            zab.queue("mail", Codec.strings()).consume(1, _ -> {})));
                     closed.add(new WeakReference<>(zab.job("report" + i, Schedule.every(Duration.ofDays(1)))
-                            .run(run -> {})));
+                            .run(_ -> {})));
                 }
                 zab.finishBackgroundWork();
             }
@@ -137,7 +137,7 @@ class CloseTest {
         try (Zab zab = Zab.inMemory()) {
             WorkQueue<String> queue = zab.queue("mail", Codec.strings());
             queue.offer("stop").get();
-            queue.consume(1, delivery -> {
+            queue.consume(1, _ -> {
                 zab.close();
                 ready.complete(zab.node().status().ready());
             });
@@ -148,7 +148,7 @@ class CloseTest {
     @Test
     void queueThrowsTheRecipesOwnExceptions() {
         try (Zab zab = Zab.inMemory()) {
-            assertThatThrownBy(() -> zab.queue("mail", Codec.strings()).consume(0, delivery -> {}))
+            assertThatThrownBy(() -> zab.queue("mail", Codec.strings()).consume(0, _ -> {}))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -184,9 +184,9 @@ class CloseTest {
         try (Zab zab = Zab.inMemory()) {
             WorkQueue<String> queue = zab.queue("mail", Codec.strings());
             queue.offer("hello").get();
-            queue.consume(1, ConsumerOptions.defaults().closeTimeout(day), delivery -> work(zab, running, never));
+            queue.consume(1, ConsumerOptions.defaults().closeTimeout(day), _ -> work(zab, running, never));
             zab.job("report", Schedule.fixedDelay(day), JobOptions.defaults().stopTimeout(day))
-                    .run(run -> work(zab, running, never));
+                    .run(_ -> work(zab, running, never));
             running.await();
 
             zab.finishBackgroundWork(Duration.ZERO);
@@ -201,11 +201,11 @@ class CloseTest {
             Zab part = Zab.of(zab.node(), zab.coordination());
             CompletableFuture<String> handledBy = new CompletableFuture<>();
             CompletableFuture<Boolean> ran = new CompletableFuture<>();
-            part.queue("mail", Codec.strings()).consume(1, delivery -> handledBy.complete("part"));
-            zab.queue("mail", Codec.strings()).consume(1, delivery -> handledBy.complete("rest"));
+            part.queue("mail", Codec.strings()).consume(1, _ -> handledBy.complete("part"));
+            zab.queue("mail", Codec.strings()).consume(1, _ -> handledBy.complete("rest"));
             zab.coordination()
                     .job("report", Schedule.every(Duration.ofSeconds(1)))
-                    .run(run -> {
+                    .run(_ -> {
                         if (handledBy.isDone()) {
                             ran.complete(true);
                         }

@@ -45,7 +45,7 @@ class NamespaceTest {
                         namespace,
                         "ZAB_APPLICATION",
                         "shop"),
-                builder -> {});
+                _ -> {});
     }
 
     @Test

@@ -42,11 +42,11 @@ class ShutdownHookTest {
                                     "once",
                                     Schedule.fixedDelay(DAY),
                                     JobOptions.defaults().stopTimeout(DAY))
-                            .run(run -> System.exit(STATUS));
+                            .run(_ -> System.exit(STATUS));
                 case EXITS_IN_A_HANDLER -> {
                     WorkQueue<String> queue = Zab.inMemory().queue("mail", Codec.strings());
                     queue.offer("exit").get();
-                    queue.consume(1, ConsumerOptions.defaults().closeTimeout(DAY), delivery -> System.exit(STATUS));
+                    queue.consume(1, ConsumerOptions.defaults().closeTimeout(DAY), _ -> System.exit(STATUS));
                 }
                 case AWAITS_ITS_WORK_IN_A_HOOK -> {
                     expectInterruptsByHook(Zab.inMemory(), 0);
@@ -59,10 +59,10 @@ class ShutdownHookTest {
                 case SWITCHES_THE_HOOK_OFF -> {
                     Zab zab = Zab.launch(
                             Map.of("ZAB_STANDALONE", "true", "ZAB_DATA_DIR", args[1], "ZAB_SHUTDOWN_HOOK", "off"),
-                            builder -> {});
+                            _ -> {});
                     WorkQueue<String> queue = zab.queue("mail", Codec.strings());
                     Semaphore handled = new Semaphore(0);
-                    queue.consume(1, delivery -> handled.release());
+                    queue.consume(1, _ -> handled.release());
                     atShutdown(() -> {
                         for (int i = 0; i < 10; i++) {
                             queue.offer("late").get();
@@ -91,15 +91,15 @@ class ShutdownHookTest {
             began.countDown();
             try {
                 new CountDownLatch(1).await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupts.release();
             }
         };
         zab.job("job", Schedule.fixedDelay(DAY), JobOptions.defaults().stopTimeout(Duration.ZERO))
-                .run(run -> work.run());
+                .run(_ -> work.run());
         WorkQueue<String> queue = zab.queue("mail", Codec.strings());
         queue.offer("first").get();
-        queue.consume(2, ConsumerOptions.defaults().closeTimeout(Duration.ZERO), delivery -> work.run());
+        queue.consume(2, ConsumerOptions.defaults().closeTimeout(Duration.ZERO), _ -> work.run());
         began.await();
         atShutdown(() -> {
             interrupts.acquire(expected);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /** The testkit knows {@link Zab} only by its name, so this module tests the refusal. */
 class TestClusterOfZabTest {
     @RegisterExtension
-    final TestExecutionExceptionHandler expectedRefusal = (context, failure) ->
+    final TestExecutionExceptionHandler expectedRefusal = (_, failure) ->
             assertThat(failure).isInstanceOf(ParameterResolutionException.class).hasMessageContaining("Zab.of(");
 
     @Test

@@ -35,8 +35,7 @@ class TypedSettingsTest {
     Path onThisDrive;
 
     private static Zab start(Object dataDir, String key, String value) {
-        return Zab.launch(
-                Map.of("zab.standalone", "true", "zab.data-dir", dataDir.toString(), key, value), builder -> {});
+        return Zab.launch(Map.of("zab.standalone", "true", "zab.data-dir", dataDir.toString(), key, value), _ -> {});
     }
 
     @Test
@@ -194,7 +193,7 @@ class TypedSettingsTest {
                 "false",
                 "zab.data-dir",
                 directory.toString());
-        try (Zab zab = Zab.launch(settings, builder -> {})) {
+        try (Zab zab = Zab.launch(settings, _ -> {})) {
             assertThatThrownBy(() -> zab.node().awaitReady(Duration.ofSeconds(3)))
                     .hasMessageContaining("without zab.join-only=true");
             assertThat(zab.node().health().ready().reason()).contains("without zab.join-only=true");

@@ -55,7 +55,7 @@ class UsersTextTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -102,7 +102,7 @@ class UsersTextTest {
         Mount<Long, Long, Stateless> mount = Mount.of(1, "orders", 1, codec, new Stateless());
         try (Zab zab = Zab.start(standalone(directory), builder -> builder.mount(mount))) {
             zab.node().awaitMountsActive(Duration.ofSeconds(30));
-            var unused = mount.propose(1L);
+            var _ = mount.propose(1L);
             return lineWith("order ");
         }
     }

@@ -81,7 +81,7 @@ class WrappedPeersTest {
         Zab.standalone(directory).close();
 
         try (ManagedNode started =
-                settings(",\n2=b:7400\nzab.startup-timeout=60s").start(builder -> {})) {
+                settings(",\n2=b:7400\nzab.startup-timeout=60s").start(_ -> {})) {
             assertThat(started.node().status().bootstrapped()).isTrue();
         }
     }
@@ -89,9 +89,9 @@ class WrappedPeersTest {
     @Test
     @Tag("integration")
     void directoryOfAnUnfinishedFirstStartCreatesNoCluster() throws Exception {
-        settings(",2=b:7400").start(builder -> {}).close();
+        settings(",2=b:7400").start(_ -> {}).close();
 
-        try (ManagedNode started = settings(",\n2=b:7400").start(builder -> {})) {
+        try (ManagedNode started = settings(",\n2=b:7400").start(_ -> {})) {
             assertThatThrownBy(() -> started.node().awaitReady(Duration.ofSeconds(3)))
                     .hasMessageContaining("join-only");
         }

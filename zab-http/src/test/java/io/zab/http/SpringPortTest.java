@@ -80,7 +80,7 @@ class SpringPortTest {
     @Test
     void nodeServesItsPortUntilTheContextCloses() throws IOException {
         settings.put("zab.metrics.recipe-names[0]", "emails");
-        try (var unused = startNode()) {
+        try (var _ = startNode()) {
             assertThat(ask("GET /health/ready").status()).isEqualTo(200);
             assertThat(ask("GET /metrics").body()).contains("zab_locks_held{name=\"emails\"");
             assertThat(ask("GET /status").status()).isEqualTo(401);
@@ -95,7 +95,7 @@ class SpringPortTest {
         try (TestServer server = TestServer.start()) {
             settings.putAll(server.clientProperties("shop"));
             settings.put("zab.startup-timeout", "60s");
-            try (var unused = start()) {
+            try (var _ = start()) {
                 assertThat(ask("GET /health/ready").status()).isEqualTo(200);
                 assertThat(ask("GET /metrics").body()).contains("zab_node=\"client\"");
             }
@@ -124,7 +124,7 @@ class SpringPortTest {
 
     @Test
     void addressInUseNamesTheProperty() throws IOException {
-        try (var unused = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(this::startNode).hasStackTraceContaining("Choose another address with zab.http.address");
         }
     }

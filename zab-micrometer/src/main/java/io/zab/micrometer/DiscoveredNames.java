@@ -33,7 +33,7 @@ final class DiscoveredNames {
                 .collect(Collectors.toSet());
         names().stream().filter(name -> !wanted.contains(name)).forEach(this::remove);
         for (String name : wanted) {
-            List<Meters> groups = bound.computeIfAbsent(name, any -> new ArrayList<>());
+            List<Meters> groups = bound.computeIfAbsent(name, _ -> new ArrayList<>());
             while (groups.size() < registries.size()) {
                 Meters group = registries.get(groups.size()).group();
                 binder.accept(group, name);

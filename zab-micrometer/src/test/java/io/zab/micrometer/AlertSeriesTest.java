@@ -70,7 +70,7 @@ class AlertSeriesTest {
     }
 
     private void failJobAndStopItsRunner(Coordination owner, String name) {
-        var runner = owner.job(name, DAILY).run(run -> {
+        var runner = owner.job(name, DAILY).run(_ -> {
             throw new IllegalStateException("the password has expired");
         });
         cluster.await(() -> owner.jobControl(name).localStatus().isPresent());
@@ -129,7 +129,7 @@ class AlertSeriesTest {
 
     @Test
     void failingJobGetsItsSeriesBeyondTheBound() {
-        IntStream.range(0, 110).forEach(i -> zab.job("job" + i, DAILY).run(run -> {}));
+        IntStream.range(0, 110).forEach(i -> zab.job("job" + i, DAILY).run(_ -> {}));
         cluster.await(() -> registry.scrape()
                         .lines()
                         .filter(line -> line.startsWith("zab_jobs_runners"))
@@ -144,7 +144,7 @@ class AlertSeriesTest {
     @Test
     void discoveryFindsAFailingJobAfterTheFirstHundred() {
         beforeScrape = metrics::discoverNames;
-        IntStream.range(0, 110).forEach(i -> zab.job("job" + i, DAILY).run(run -> {}));
+        IntStream.range(0, 110).forEach(i -> zab.job("job" + i, DAILY).run(_ -> {}));
         cluster.await(() -> zab.overview().jobs().size() == 100);
 
         failJobAndStopItsRunner(cluster.get(2).inNamespace("shop"), "report");
@@ -160,11 +160,11 @@ class AlertSeriesTest {
         metrics.close();
         Coordination shop = zab.inNamespace("shop");
         var runners = IntStream.range(0, 100)
-                .mapToObj(i -> shop.job("job" + i, DAILY).run(run -> {}))
+                .mapToObj(i -> shop.job("job" + i, DAILY).run(_ -> {}))
                 .toList();
         cluster.await(() -> shop.overview().jobs().size() == 100);
         runners.forEach(runner -> runner.stop().join());
-        shop.job("report", DAILY).run(run -> {
+        shop.job("report", DAILY).run(_ -> {
             throw new IllegalStateException("the password has expired");
         });
         cluster.await(() -> shop.jobControl("report").localStatus().isPresent());

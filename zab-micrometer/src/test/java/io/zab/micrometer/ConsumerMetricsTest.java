@@ -24,7 +24,7 @@ class ConsumerMetricsTest {
         WorkQueue<String> mails = cluster.get(1).queue("mails", Codec.strings());
         CountDownLatch proceed = new CountDownLatch(1);
         List<QueueConsumer> consumers =
-                List.of(mails.consume(1, mail -> proceed.await()), mails.consume(1, mail -> proceed.await()));
+                List.of(mails.consume(1, _ -> proceed.await()), mails.consume(1, _ -> proceed.await()));
         try (ConsumerMetrics metrics = new ConsumerMetrics(cluster.node(1), consumers)) {
             metrics.bindTo(registry);
             mails.offer("a").get();

@@ -207,7 +207,7 @@ class MembershipMetricsTest {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) ->
+                (_, method, arguments) ->
                         method.getName().equals(name) ? result.get() : method.invoke(real, arguments)));
     }
 }

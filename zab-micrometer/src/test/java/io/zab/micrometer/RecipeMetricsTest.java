@@ -58,7 +58,7 @@ class RecipeMetricsTest {
             int meters = registry.getMeters().size();
             Coordination zab = cluster.get(1);
             cluster.get(2).lock("billing").acquireBlocking();
-            var unused = zab.lock("billing").acquire();
+            var _ = zab.lock("billing").acquire();
             zab.election("chief").campaign().get();
             for (int i = 0; i < 5; i++) {
                 zab.lock("order-" + i).acquireBlocking();
@@ -92,8 +92,8 @@ class RecipeMetricsTest {
             Coordination zab = cluster.get(1);
             Schedule rarely = Schedule.every(Duration.ofDays(36_500));
             CountDownLatch finish = new CountDownLatch(1);
-            zab.job("report", rarely).run(run -> finish.await());
-            zab.job("broken", rarely).run(run -> {
+            zab.job("report", rarely).run(_ -> finish.await());
+            zab.job("broken", rarely).run(_ -> {
                 throw new IllegalStateException("expected by the test");
             });
             zab.job("old", rarely).pause().get();

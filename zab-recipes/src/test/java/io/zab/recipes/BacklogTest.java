@@ -58,7 +58,7 @@ class BacklogTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -76,7 +76,7 @@ class BacklogTest {
 
         @Override
         public Optional<BiPredicate<PeerId, ByteBuffer>> leaseThreats() {
-            return Optional.of((proposer, command) -> {
+            return Optional.of((_, command) -> {
                 long value = command.getLong();
                 if (value == UNTESTABLE) {
                     throw new AssertionError("unknown command");
@@ -99,7 +99,7 @@ class BacklogTest {
             Hold held = cluster.get(leader).lock("shared").acquireBlocking();
             var waiting = cluster.get(leader).lock("shared").acquire();
             for (int i = 0; i < STEPS; i++) {
-                var unused = cluster.node(leader).readLocal(this::work, WAIT);
+                var _ = cluster.node(leader).readLocal(this::work, WAIT);
             }
             cluster.await(() -> steps.get() > 10);
 
@@ -133,10 +133,10 @@ class BacklogTest {
             assertThat(last).isNotDone();
 
             long before = node.status().lastZxid().value();
-            var unused = library.mount.propose(threat, WAIT);
+            var _ = library.mount.propose(threat, WAIT);
             cluster.await(() -> node.status().committedZxid().value() > before);
             CompletableFuture<Boolean> sawThreat =
-                    library.host.leaseBarrier(LEASE).thenApply(zxid -> library.threatened);
+                    library.host.leaseBarrier(LEASE).thenApply(_ -> library.threatened);
             long seen = steps.get();
             cluster.await(() -> steps.get() > seen + 5);
             slow = false;

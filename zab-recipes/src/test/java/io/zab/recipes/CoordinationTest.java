@@ -71,7 +71,7 @@ class CoordinationTest {
             assertThatThrownBy(view::unlock).isInstanceOf(SessionLostException.class);
             assertThatThrownBy(() -> closing.lock("a").acquire().get()).hasCauseInstanceOf(NodeClosedException.class);
             assertThatThrownBy(() -> closing.counter("c").get().get()).hasCauseInstanceOf(NodeClosedException.class);
-            assertThatThrownBy(() -> closing.election("e").run(any -> {})).isInstanceOf(NodeClosedException.class);
+            assertThatThrownBy(() -> closing.election("e").run(_ -> {})).isInstanceOf(NodeClosedException.class);
         }
     }
 
@@ -93,7 +93,7 @@ class CoordinationTest {
         try (TestCluster<Coordination> cluster = start(LONG_LEASE)) {
             BlockingQueue<String> events = new LinkedBlockingQueue<>();
             Function<Integer, Candidacy> run =
-                    id -> cluster.get(id).election("e").run(hold -> {
+                    id -> cluster.get(id).election("e").run(_ -> {
                         events.add(id + " leads");
                         try {
                             new CountDownLatch(1).await();
@@ -112,7 +112,7 @@ class CoordinationTest {
 
             first.close();
             assertThat(List.of(events.take(), events.take())).containsExactly("1 stops", "2 leads");
-            var unused = run.apply(3);
+            var _ = run.apply(3);
             cluster.stop(2);
             assertThat(List.of(events.take(), events.take())).containsExactly("2 stops", "3 leads");
         }
@@ -120,7 +120,7 @@ class CoordinationTest {
 
     @Test
     void isolatedElectionLeaderIsInterruptedEvenIfItsExecutorIsStuck() throws Exception {
-        CoordinationOptions stuck = CoordinationOptions.defaults().executor(task -> {});
+        CoordinationOptions stuck = CoordinationOptions.defaults().executor(_ -> {});
         try (TestCluster<Coordination> cluster = TestCluster.start(3, builder -> {
             Coordination zab = Coordination.create(stuck);
             builder.mount(zab.mount()).timeouts(Timeouts.fast());
@@ -147,9 +147,9 @@ class CoordinationTest {
     @Test
     void electionTaskThatThrowsRunsAgainAndCloseLeavesNoThread() throws Exception {
         Coordination zab = Coordination.create();
-        try (ZabNode unused = single("leftovers").mount(zab.mount()).start()) {
+        try (var _ = single("leftovers").mount(zab.mount()).start()) {
             BlockingQueue<Thread> runs = new LinkedBlockingQueue<>();
-            zab.election("leftovers").run(hold -> {
+            zab.election("leftovers").run(_ -> {
                 runs.add(Thread.currentThread());
                 throw new IOException("on purpose");
             });
@@ -162,20 +162,20 @@ class CoordinationTest {
 
     @Test
     void futuresCompleteEvenIfTheExecutorRejectsThem() throws Exception {
-        Coordination zab = Coordination.create(CoordinationOptions.defaults().executor(task -> {
+        Coordination zab = Coordination.create(CoordinationOptions.defaults().executor(_ -> {
             throw new RejectedExecutionException();
         }));
-        try (ZabNode unused = single("rejecting").mount(zab.mount()).start()) {
+        try (var _ = single("rejecting").mount(zab.mount()).start()) {
             assertThat(zab.lock("a").acquire().get().isValid()).isTrue();
         }
     }
 
     @Test
     void closeCompletesTheFuturesThatTheExecutorHasNotRun() throws Exception {
-        Coordination zab = Coordination.create(CoordinationOptions.defaults().executor(task -> {}));
+        Coordination zab = Coordination.create(CoordinationOptions.defaults().executor(_ -> {}));
         Hold hold;
         CompletableFuture<Hold> waiting;
-        try (ZabNode unused = single("dropping").mount(zab.mount()).start()) {
+        try (var _ = single("dropping").mount(zab.mount()).start()) {
             hold = zab.lock("a").acquireBlocking();
             waiting = zab.lock("a").acquire();
         }

@@ -76,7 +76,7 @@ class HeldUpgradeCallsTest {
         CompletableFuture<Void> call = new CompletableFuture<>();
         zab.process()
                 .runLocked(() -> zab.process().gate(5).whenOpenUnlessHeld(failure -> {
-                    var unused = failure == null ? call.complete(null) : call.completeExceptionally(failure);
+                    var _ = failure == null ? call.complete(null) : call.completeExceptionally(failure);
                 }));
         return call;
     }

@@ -29,7 +29,7 @@ class LocalReadsAfterRestartTest {
     void writeAndLoseTheQuorum() throws Exception {
         Coordination first = cluster.get(1);
         first.config().put("key", new byte[] {7}).get();
-        first.job("report", Schedule.every(Duration.ofDays(1))).run(run -> {});
+        first.job("report", Schedule.every(Duration.ofDays(1))).run(_ -> {});
         cluster.await(() -> first.jobControl("report").status().get().isPresent());
         cluster.kill(2);
         cluster.kill(3);

@@ -48,7 +48,7 @@ class ManyClientsTest {
     ManyClientsTest() {
         cluster.tokens.put("many", new Rights("many", List.of(Rights.ANY), List.of(), CLIENTS));
         clients = IntStream.range(0, CLIENTS)
-                .mapToObj(i -> cluster.connect(2, "many", MINUTE))
+                .mapToObj(_ -> cluster.connect(2, "many", MINUTE))
                 .toList();
         clients.forEach(
                 client -> cluster.await(client.zab.semaphore("session", CLIENTS).acquire(1)));
@@ -203,7 +203,7 @@ class ManyClientsTest {
 
     @Test
     void candidateThatJoinsAnElectionIsNotReportedToItsWatchers() {
-        clients.forEach(client -> client.zab.election("boss").watch(leader -> {}));
+        clients.forEach(client -> client.zab.election("boss").watch(_ -> {}));
         cluster.await(cluster.zab(1).election("boss").campaign());
         assertThat(bytesPerAction(clients, client -> client.zab.election("boss").campaign()))
                 .isLessThan(300);

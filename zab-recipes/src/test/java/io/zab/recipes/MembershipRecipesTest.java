@@ -170,7 +170,7 @@ class MembershipRecipesTest {
                 cluster.await(() -> cluster.get(id)
                         .lock("lock" + id)
                         .acquire()
-                        .handle((hold, lost) -> lost == null)
+                        .handle((_, lost) -> lost == null)
                         .join());
                 assertThat(snapshotBytes(voter)).isGreaterThan(emptyBytes);
                 if (i % 2 == 0) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("integration")
 class NotReadyNodeTest {
-    private final TestCluster<Coordination> cluster = TestCluster.start(3, (id, builder) -> {
+    private final TestCluster<Coordination> cluster = TestCluster.start(3, (_, builder) -> {
         Coordination recipes = Coordination.create();
         builder.dynamicMembership().proposeTimeout(Duration.ofSeconds(3)).mount(recipes.mount());
         return recipes;

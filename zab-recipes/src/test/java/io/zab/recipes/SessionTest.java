@@ -171,7 +171,7 @@ class SessionTest {
                         Records.encode(new Tick(1, 1_000_000, 0)),
                         MountHost.Lane.CONTROL,
                         RecipeHost.NEVER,
-                        (result, failure) -> {});
+                        (_, _) -> {});
         cluster.run();
         assertThat(timers.time()).isZero();
     }
@@ -327,7 +327,7 @@ class SessionTest {
     void sessionCannotExceedItsLimitOfClaims() {
         FencedLock lock = cluster.zab(2).lock("a");
         List<CompletableFuture<Hold>> waits = IntStream.range(0, Limits.CLAIMS_PER_SESSION)
-                .mapToObj(i -> lock.acquire())
+                .mapToObj(_ -> lock.acquire())
                 .toList();
         assertThatThrownBy(() -> cluster.await(lock.acquire()))
                 .as("while the requests are in flight")
@@ -344,7 +344,7 @@ class SessionTest {
         cluster.node(2).callbacksBlocked = true;
         FencedLock lock = cluster.zab(2).lock("a");
         for (int i = 0; i < 2 * Limits.CLAIMS_PER_SESSION; i++) {
-            var unused = lock.tryAcquire(Duration.ZERO);
+            var _ = lock.tryAcquire(Duration.ZERO);
             cluster.run();
         }
         assertThatThrownBy(() -> lock.acquire().getNow(null)).hasCauseInstanceOf(OverloadedException.class);

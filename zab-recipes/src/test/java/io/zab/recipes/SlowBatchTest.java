@@ -57,7 +57,7 @@ class SlowBatchTest {
         });
         CompletableFuture<Void> busy = new CompletableFuture<>();
         CompletableFuture<Void> submitted = new CompletableFuture<>();
-        var unused = node.readLocal(() -> busy.complete(null) ? submitted.join() : null);
+        var _ = node.readLocal(() -> busy.complete(null) ? submitted.join() : null);
         busy.get();
         List<CompletableFuture<Long>> writes;
         try {
@@ -112,7 +112,7 @@ class SlowBatchTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -155,7 +155,7 @@ class SlowBatchTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -34,7 +34,7 @@ class TimerTest {
 
     private void offerMany(Duration delay) {
         for (int i = 0; i < MANY; i++) {
-            var unused = queue(1, "many").offer("", 0, delay);
+            var _ = queue(1, "many").offer("", 0, delay);
         }
         cluster.run();
     }
@@ -137,7 +137,7 @@ class TimerTest {
 
             @Override
             public void afterRecord() {
-                queues.forEachQueue((name, stats) -> {
+                queues.forEachQueue((_, stats) -> {
                     fired.add(stats.ready() - before);
                     before = stats.ready();
                 });

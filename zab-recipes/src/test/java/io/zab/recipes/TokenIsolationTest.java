@@ -74,7 +74,7 @@ class TokenIsolationTest {
         Engine next = start(later, "orders", "new").zab;
         Query query = new Query.NamespaceConflict(0, next.process().application());
         Supplier<Answer> readiness = () -> next.process().views().recent(query, Duration.ofSeconds(1));
-        var unused = readiness.get(); // This sends the query.
+        var _ = readiness.get(); // This sends the query.
         cluster.advance(Duration.ofMillis(50));
         assertThat(readiness.get().refusal() != null).isEqualTo(refused);
     }
@@ -162,7 +162,7 @@ class TokenIsolationTest {
     private void deploy(ScriptedClient client) {
         client.zab
                 .job("prod:report", Schedule.every(Duration.ofDays(1)), JobOptions.defaults())
-                .run(run -> {});
+                .run(_ -> {});
         cluster.advance(Duration.ofSeconds(1));
     }
 

@@ -111,7 +111,7 @@ class WritesFromApplyTest {
     @Test
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is checked too.
     void functionOfAReadMayWrite() {
-        assertThat(caller.read(it -> zab.counter("c").addAndGet(1)).join().join())
+        assertThat(caller.read(_ -> zab.counter("c").addAndGet(1)).join().join())
                 .isEqualTo(1);
     }
 

@@ -60,7 +60,7 @@ final class BundleContext implements Supplier<SSLContext> {
         BundleContext source =
                 new BundleContext(property, name, bundles.getBundle(name), needsKeys, checksCertificates);
         bundles.addBundleUpdateHandler(name, source::update);
-        SSLContext unused = source.get(); // Fails the start before the data directory is opened.
+        var _ = source.get(); // Fails the start before the data directory is opened.
         return source;
     }
 

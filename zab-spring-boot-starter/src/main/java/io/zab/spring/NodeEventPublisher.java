@@ -95,7 +95,7 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
     private static void awaitEnd(Thread publishing) {
         try {
             publishing.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         if (publishing.isAlive()) {
@@ -112,7 +112,7 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
                     return;
                 }
                 publish(event);
-            } catch (RuntimeException | Error e) {
+            } catch (RuntimeException | Error _) {
                 // Not even a log entry could be written. The later events must still be published.
             }
         }
@@ -123,7 +123,7 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
         while (running && epoch == publishedEpoch && unpublishedFailure == null) {
             try {
                 wait();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // The interrupt was meant for a listener. Only stop() ends this thread.
             }
         }

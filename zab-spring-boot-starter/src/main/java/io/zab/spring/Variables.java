@@ -65,7 +65,7 @@ final class Variables {
                 if (!fillsProperty(alone, environment)) {
                     values.reportUnapplied(name, text);
                 }
-            } else if (!texts.computeIfAbsent(property, first -> text).equals(text)) {
+            } else if (!texts.computeIfAbsent(property, _ -> text).equals(text)) {
                 values.report(property + " is set twice, also as " + name + ". Remove one of the spellings");
             }
         });

@@ -169,7 +169,7 @@ public final class ZabAutoConfiguration {
     /** Passes every failure that concerns a property to {@link PropertyFailureAnalyzer}. */
     private static ManagedNode start(NodeSettings settings) {
         try {
-            return settings.start(builder -> {});
+            return settings.start(_ -> {});
         } catch (ZabException e) {
             String message = String.valueOf(e.getMessage());
             throw e instanceof DataDirectoryException || message.contains(NodeOptions.ZOOKEEPER_REMEDY)

@@ -161,7 +161,7 @@ final class ZookeeperMount implements OptionalMount {
                             + " which this port cannot apply. Use a bundle without them");
         }
         AtomicReference<SSLContext> current = new AtomicReference<>(source.get());
-        bundles.addBundleUpdateHandler(name, updated -> {
+        bundles.addBundleUpdateHandler(name, _ -> {
             try {
                 current.set(source.get());
             } catch (PropertyException e) {

@@ -115,8 +115,7 @@ class AnnotatedMethodsTest {
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .withBean("reports", Failing.class, events)
-                .run(context ->
-                        assertThat(List.of(events.next(), events.next())).containsOnly("reports.fail"));
+                .run(_ -> assertThat(List.of(events.next(), events.next())).containsOnly("reports.fail"));
     }
 
     record Yearly() {
@@ -362,7 +361,7 @@ class AnnotatedMethodsTest {
                 .withBean(Database.class)
                 .run(context -> {
                     offer(context);
-                    context.getBean(Zab.class).queue("orders", Codec.bytes()).consume(1, delivery -> {
+                    context.getBean(Zab.class).queue("orders", Codec.bytes()).consume(1, _ -> {
                         events.add("shipping");
                         await("the shutdown waits for this handler", AnnotatedMethodsTest::isFinishingWork);
                         events.add("shipped");

@@ -239,7 +239,7 @@ class CancelAndRescheduleTest {
     }
 
     private void commit(Runnable work) {
-        new TransactionTemplate(manager).executeWithoutResult(status -> work.run());
+        new TransactionTemplate(manager).executeWithoutResult(_ -> work.run());
     }
 
     private void rollBack(int propagation, Runnable work) {

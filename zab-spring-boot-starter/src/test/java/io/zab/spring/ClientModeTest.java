@@ -102,7 +102,7 @@ class ClientModeTest {
                         Service service = context.getBean(Service.class);
                         ZabTemplate template = context.getBean(ZabTemplate.class);
                         new TransactionTemplate(new PseudoTransactionManager())
-                                .executeWithoutResult(status -> template.send("orders", "committed"));
+                                .executeWithoutResult(_ -> template.send("orders", "committed"));
                         assertThat(service.orders.take()).isEqualTo("committed");
                         template.send("orders", "direct");
                         assertThat(service.orders.take()).isEqualTo("direct");
@@ -175,8 +175,8 @@ class ClientModeTest {
     void serversThatAreSetAfterTheBeansWereChosenStartNoStandaloneNode(@TempDir Path directory) {
         Contexts.unconfigured()
                 .withPropertyValues("zab.standalone=true", "zab.data-dir=" + directory)
-                .withInitializer(context -> context.addBeanFactoryPostProcessor(beans ->
-                        TestPropertyValues.of("zab.servers=127.0.0.1:7500").applyTo(context)))
+                .withInitializer(context -> context.addBeanFactoryPostProcessor(
+                        _ -> TestPropertyValues.of("zab.servers=127.0.0.1:7500").applyTo(context)))
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("AOT"));
     }
 

@@ -58,7 +58,7 @@ class ClientTrustTest {
             trusting(identity).getStores().getTrustStore().store(out, "secret".toCharArray());
         }
         server = Zab.inMemory();
-        ClientPort.Tokens tokens = token -> new Rights("any", List.of(Rights.ANY), List.of(Rights.ANY), 10);
+        ClientPort.Tokens tokens = _ -> new Rights("any", List.of(Rights.ANY), List.of(Rights.ANY), 10);
         port = new ClientPort(
                 server.node(),
                 server.coordination(),
@@ -117,7 +117,7 @@ class ClientTrustTest {
             InetSocketAddress address = port.address();
             port.close();
             await("it has lost its server", () -> port.connections() == 0);
-            ClientPort.Tokens tokens = token -> new Rights("any", List.of(Rights.ANY), List.of(Rights.ANY), 10);
+            ClientPort.Tokens tokens = _ -> new Rights("any", List.of(Rights.ANY), List.of(Rights.ANY), 10);
             port = new ClientPort(server.node(), server.coordination(), address, () -> serverKeys, () -> tokens);
             await("it has connected again", () -> port.connections() == 1);
         });

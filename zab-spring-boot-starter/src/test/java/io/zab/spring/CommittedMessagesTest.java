@@ -167,7 +167,7 @@ class CommittedMessagesTest {
             commit(() -> register(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int status) {
-                    inner.executeWithoutResult(any -> database.update("insert into commits values(2)"));
+                    inner.executeWithoutResult(_ -> database.update("insert into commits values(2)"));
                     send(1, 2);
                 }
             }));
@@ -256,7 +256,7 @@ class CommittedMessagesTest {
             }
         };
         run(application("zab.template.buffer-max=4KB"), () -> {
-            assertThatThrownBy(() -> new TransactionTemplate(failing).executeWithoutResult(status -> send(10, 20)))
+            assertThatThrownBy(() -> new TransactionTemplate(failing).executeWithoutResult(_ -> send(10, 20)))
                     .isInstanceOf(TransactionSystemException.class);
 
             assertThat(buffer.dropped()).isEqualTo(10);
@@ -409,7 +409,7 @@ class CommittedMessagesTest {
     }
 
     private void commit(Runnable work) {
-        new TransactionTemplate(new DataSourceTransactionManager(source)).executeWithoutResult(status -> {
+        new TransactionTemplate(new DataSourceTransactionManager(source)).executeWithoutResult(_ -> {
             database.update("insert into commits values(1)");
             work.run();
         });

@@ -44,7 +44,7 @@ class DistantClientTest {
     }
 
     private static void inTransaction(Runnable work) {
-        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(status -> work.run());
+        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(_ -> work.run());
     }
 
     @ParameterizedTest(name = "{0} transactions, {1} queues")
@@ -141,8 +141,7 @@ class DistantClientTest {
                     }
                 });
 
-                assertThatThrownBy(() -> flushing.executeWithoutResult(status -> {}))
-                        .hasMessageContaining("in use");
+                assertThatThrownBy(() -> flushing.executeWithoutResult(_ -> {})).hasMessageContaining("in use");
             });
         }
     }

@@ -117,7 +117,7 @@ class EventsTest {
 
     @SuppressWarnings("unchecked")
     static void failNode(ConfigurableApplicationContext context) {
-        var unused = context.getBean("total", Mount.class).propose(new Total.Add(-1));
+        var _ = context.getBean("total", Mount.class).propose(new Total.Add(-1));
     }
 
     private Object next() throws InterruptedException {

@@ -25,7 +25,7 @@ class HealthReportTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -36,7 +36,7 @@ class HealthReportTest {
     void reasonQuotesAStateMachinesExceptionUnchanged() {
         Mount<Long, Long, Failing> mount = Mount.of(1, "orders", 1, Codec.longs(), new Failing());
         try (Zab zab = Zab.inMemory(builder -> builder.mount(mount))) {
-            var unused = mount.propose(1L);
+            var _ = mount.propose(1L);
             while (zab.node().health().live().ok() && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(5_000_000);
             }

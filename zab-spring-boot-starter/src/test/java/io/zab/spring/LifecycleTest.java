@@ -114,7 +114,7 @@ class LifecycleTest {
         singleNode(directory)
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
-                .run(context -> assertThat(directory.resolve("node-1")).isNotEmptyDirectory());
+                .run(_ -> assertThat(directory.resolve("node-1")).isNotEmptyDirectory());
     }
 
     @Test
@@ -227,7 +227,7 @@ class LifecycleTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -105,7 +105,7 @@ class MembershipTest {
         String peers = peers(1);
         node(1, peers, directory)
                 .withPropertyValues("zab.dynamic-membership=false")
-                .run(voter -> observer(peers, directory.resolve("a"))
+                .run(_ -> observer(peers, directory.resolve("a"))
                         .run(observer -> await(
                                 "the reason names the property",
                                 () -> String.valueOf(health(observer, "zab")
@@ -167,7 +167,7 @@ class MembershipTest {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> method.getName().equals(name) ? result : method.invoke(real, arguments)));
+                (_, method, arguments) -> method.getName().equals(name) ? result : method.invoke(real, arguments)));
     }
 
     private ApplicationContextRunner voter(int id, String peers) {
@@ -181,7 +181,7 @@ class MembershipTest {
                 try {
                     admin(node).change(change, DEADLINE).get();
                     return true;
-                } catch (ExecutionException e) {
+                } catch (ExecutionException _) {
                     // This node does not lead.
                 }
             }

@@ -211,7 +211,7 @@ class MethodSettingsTest {
         TaskDecorator catching = task -> () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 events.add("caught");
             }
         };
@@ -227,7 +227,7 @@ class MethodSettingsTest {
 
     @Test
     void optionalDecoratorThatCannotDecorateIsSkipped() {
-        TaskDecorator needsRequest = task -> {
+        TaskDecorator needsRequest = _ -> {
             throw new IllegalStateException("Thrown by the test");
         };
         both(() -> events.add("ran"))
@@ -238,7 +238,7 @@ class MethodSettingsTest {
 
     @Test
     void optionalDecoratorThatMissesItsContextBeforeTheCallIsSkipped() {
-        TaskDecorator needsContext = task -> () -> {
+        TaskDecorator needsContext = _ -> () -> {
             throw new NullPointerException("Thrown by the test");
         };
         both(() -> events.add("ran"))
@@ -271,12 +271,12 @@ class MethodSettingsTest {
                     assertThat(eventsOfBoth(context)).containsOnly("started");
                     Zab zab = context.getBean(Zab.class);
                     Schedule hourly = Schedule.fixedDelay(Duration.ofHours(1));
-                    zab.job("in code", hourly, JobOptions.defaults()).run(run -> endless.run());
-                    zab.queue("other", Codec.bytes()).consume(1, delivery -> endless.run());
+                    zab.job("in code", hourly, JobOptions.defaults()).run(_ -> endless.run());
+                    zab.queue("other", Codec.bytes()).consume(1, _ -> endless.run());
                     context.getBean(ZabTemplate.class).send("other", "text");
                     // This timeout ends before zab's defaults would.
                     zab.job("own timeout", hourly, JobOptions.defaults().stopTimeout(Duration.ofSeconds(9)))
-                            .run(run -> {
+                            .run(_ -> {
                                 events.add("started");
                                 interrupted.await();
                                 zab.counter("late").addAndGet(1).get();
@@ -291,7 +291,7 @@ class MethodSettingsTest {
 
     @Test
     void workRunsAlthoughAnOptionalDecoratorNeedsARequest() {
-        TaskDecorator needsRequest = task -> () -> {
+        TaskDecorator needsRequest = _ -> () -> {
             throw new IllegalArgumentException("Thrown by the test");
         };
         both(() -> events.add("ran"))
@@ -310,7 +310,7 @@ class MethodSettingsTest {
 
     @Test
     void decoratorThatThrowsFailsTheCall() {
-        TaskDecorator refusing = task -> () -> {
+        TaskDecorator refusing = _ -> () -> {
             throw new IllegalArgumentException("Thrown by the test");
         };
         both(() -> events.add("ran"))
@@ -438,7 +438,7 @@ class MethodSettingsTest {
     void jobWithAnInitialDelayRunsAfterItOrWarns(CapturedOutput log) {
         application()
                 .withBean("daily", Daily.class, () -> new Daily(() -> events.add("ran")))
-                .run(context -> assertThat(events.next()).isEqualTo("ran"));
+                .run(_ -> assertThat(events.next()).isEqualTo("ran"));
 
         assertThat(log.getAll().lines().filter(line -> line.contains("initialDelay")))
                 .singleElement()
@@ -462,9 +462,7 @@ class MethodSettingsTest {
 
     @Test
     void jobHearsTheCloseEventAndEndsBeforeUnrelatedBeansStop() {
-        archive()
-                .run(context ->
-                        assertThat(List.of(events.next(), events.next())).contains("began"));
+        archive().run(_ -> assertThat(List.of(events.next(), events.next())).contains("began"));
 
         assertThat(events.queue).containsExactly("finished", "stopped", "destroyed");
     }
@@ -474,8 +472,7 @@ class MethodSettingsTest {
         archive()
                 .withPropertyValues(
                         "zab.tasks.wait-in-close-event=true", "spring.lifecycle.timeout-per-shutdown-phase=200ms")
-                .run(context ->
-                        assertThat(List.of(events.next(), events.next())).contains("began"));
+                .run(_ -> assertThat(List.of(events.next(), events.next())).contains("began"));
 
         assertThat(events.queue).containsExactly("stopped", "destroyed");
     }

@@ -149,7 +149,7 @@ class OnDiskStateTest {
                 .withConfiguration(AutoConfigurations.of(DisabledNodeAutoConfiguration.class))
                 .withBean("count", AutoCloseable.class, () -> count, bean -> bean.setAutowireCandidate(false))
                 .withBean(Mount.class, () -> mount)
-                .run(context -> {
+                .run(_ -> {
                     if (enabled) {
                         assertThat(mount.propose(1L).get()).isOne();
                     }

@@ -119,7 +119,7 @@ class SharedClusterTest {
 
     @Test
     void jobContinuesUnderANewSpringApplicationNameAndAfterItsRollback() {
-        service("spring.application.name=blue").run(context -> events.next());
+        service("spring.application.name=blue").run(_ -> events.next());
         for (String name : List.of("green", "blue")) {
             service("spring.application.name=" + name).run(context -> {
                 context.getBean(Zab.class).jobControl("cleanup").trigger().get();
@@ -130,10 +130,9 @@ class SharedClusterTest {
 
     @Test
     void renamedApplicationGetsItsJobOnlyWithItsFormerName(CapturedOutput log) {
-        service("zab.application=carts")
-                .run(context -> assertThat(events.next()).isEqualTo("cleanup"));
+        service("zab.application=carts").run(_ -> assertThat(events.next()).isEqualTo("cleanup"));
         service("spring.application.name=baskets")
-                .run(context -> await(
+                .run(_ -> await(
                         "the error",
                         () -> log.getAll().contains("application \"carts\", and application \"baskets\"")));
         service("spring.application.name=baskets", "zab.former-application=carts")

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 class ShedLockConfigurationTest {
     @Test
     void providerIsAddedUnlessTheApplicationHasOne(@TempDir Path directory) {
-        LockProvider own = configuration -> Optional.empty();
+        LockProvider own = _ -> Optional.empty();
         var runner = Contexts.standalone(directory);
 
         runner.run(context -> assertThat(context).getBean(LockProvider.class).isInstanceOf(ZabLockProvider.class));
@@ -32,7 +32,7 @@ class ShedLockConfigurationTest {
     static class Library {
         @Bean
         LockProvider libraryProvider() {
-            return configuration -> Optional.empty();
+            return _ -> Optional.empty();
         }
     }
 

@@ -17,10 +17,10 @@ final class SlowLink implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
 
     SlowLink(int serverPort) throws IOException {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (true) {
                 Socket client = listener.accept();
-                var unusedLink = threads.submit(() -> forward(client, serverPort));
+                var _ = threads.submit(() -> forward(client, serverPort));
             }
         });
     }
@@ -28,7 +28,7 @@ final class SlowLink implements AutoCloseable {
     private Void forward(Socket client, int serverPort) throws Exception {
         try (client;
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
-            var unusedUplink = threads.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
+            var _ = threads.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
             var replies = server.getInputStream();
             for (int first = replies.read(); first >= 0; first = replies.read()) {
                 int more = threads.schedule(replies::available, delayMillis, TimeUnit.MILLISECONDS)

@@ -47,7 +47,7 @@ class TlsTest {
 
         node(1, peers, directory).withPropertyValues(secured).run(first -> {
             ZabNode node = first.getBean(ZabNode.class);
-            node(2, peers, directory).run(plaintext -> {
+            node(2, peers, directory).run(_ -> {
                 Contexts.await(
                         "the plaintext node is refused",
                         () -> String.valueOf(node.status().peers().get(0).error())
@@ -101,7 +101,7 @@ class TlsTest {
 
         node(1, peers, directory)
                 .withPropertyValues("zab.tls.enabled=true", "zab.tls.shared-key=" + key, "zab.tls.allow-plaintext=true")
-                .run(first -> node(2, peers, directory)
+                .run(_ -> node(2, peers, directory)
                         .withPropertyValues("zab.startup-timeout=1m")
                         .run(second -> assertThat(second).hasNotFailed()));
     }

@@ -12,7 +12,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
-import io.micrometer.tracing.BaggageInScope;
 import io.micrometer.tracing.Tracer;
 import io.zab.Codec;
 import io.zab.DeadlinePassedException;
@@ -80,7 +79,7 @@ class TracingTest {
     }
 
     class Shipping {
-        private final Parcels parcels = order -> logged.add(MDC.get("traceId") + " " + MDC.get("customer"));
+        private final Parcels parcels = _ -> logged.add(MDC.get("traceId") + " " + MDC.get("customer"));
 
         @ZabListener("orders")
         public void ship(Order order) {
@@ -152,7 +151,7 @@ class TracingTest {
         traced(Contexts.node(1, peers, directory)).run(first -> {
             CompletableFuture<Void> sent = beginSend(first, inTransaction);
 
-            Contexts.node(2, peers, directory).run(second -> {
+            Contexts.node(2, peers, directory).run(_ -> {
                 sent.get();
                 assertThat(nextTrace(first)).contains("traceparent:");
             });
@@ -281,10 +280,10 @@ class TracingTest {
                 .withPropertyValues("zab.template.buffer-max=4000B")
                 .run(context -> {
                     for (int round = 0; round < 2; round++) {
-                        commit(() -> IntStream.range(0, 12).forEach(i -> send(context, 1)));
+                        commit(() -> IntStream.range(0, 12).forEach(_ -> send(context, 1)));
 
                         assertThat(IntStream.range(0, 12)
-                                        .mapToObj(i -> nextTrace(context).isEmpty()))
+                                        .mapToObj(_ -> nextTrace(context).isEmpty()))
                                 .startsWith(false)
                                 .endsWith(true);
                     }
@@ -340,7 +339,7 @@ class TracingTest {
         Contexts.standalone(directory)
                 .withClassLoader(new FilteredClassLoader("io.micrometer.tracing", "brave"))
                 .withConfiguration(AutoConfigurations.of(ObservationAutoConfiguration.class))
-                .withBean(ObservationHandler.class, () -> observed -> true)
+                .withBean(ObservationHandler.class, () -> _ -> true)
                 .run(context -> {
                     Observation.createNotStarted("request", context.getBean(ObservationRegistry.class))
                             .observe(() -> send(context, 1));
@@ -364,7 +363,7 @@ class TracingTest {
     }
 
     private static void commit(Runnable work) {
-        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(status -> work.run());
+        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(_ -> work.run());
     }
 
     /** Runs the work as a web request would, with baggage, and returns the id of its trace. */
@@ -372,7 +371,7 @@ class TracingTest {
         Tracer tracer = context.getBean(Tracer.class);
         return Observation.createNotStarted("request", context.getBean(ObservationRegistry.class))
                 .observe(() -> {
-                    try (BaggageInScope baggage = tracer.createBaggageInScope("customer", customer)) {
+                    try (var _ = tracer.createBaggageInScope("customer", customer)) {
                         work.run();
                         return tracer.currentSpan().context().traceId();
                     }

@@ -124,7 +124,7 @@ class TransactionMemoryTest {
     }
 
     private void send(String queue, int count, OfferOptions options) {
-        IntStream.range(0, count).forEach(i -> template.send(queue, new byte[10], options, Codec.bytes()));
+        IntStream.range(0, count).forEach(_ -> template.send(queue, new byte[10], options, Codec.bytes()));
     }
 
     private WorkQueue<byte[]> queue(String name) {
@@ -136,7 +136,7 @@ class TransactionMemoryTest {
     }
 
     private static void commit(Runnable work) {
-        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(status -> work.run());
+        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(_ -> work.run());
     }
 
     private void run(ApplicationContextRunner application, Executable test) {

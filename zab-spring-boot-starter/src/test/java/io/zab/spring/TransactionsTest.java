@@ -80,7 +80,7 @@ class TransactionsTest {
         public void catchesTheInterrupt(String text) {
             try {
                 throwsTheInterrupt();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 commit(Propagation.REQUIRES_NEW, () -> insert("clean-up"));
             }
         }
@@ -289,7 +289,7 @@ class TransactionsTest {
         var queue = context.getBean(Zab.class)
                 .queue(name, context.getBean(JsonCodecs.class).of(Object.class));
         return IntStream.range(0, queue.stats().join().ready())
-                .mapToObj(i -> queue.take(Contexts.DEADLINE, Contexts.DEADLINE)
+                .mapToObj(_ -> queue.take(Contexts.DEADLINE, Contexts.DEADLINE)
                         .join()
                         .orElseThrow()
                         .value())
@@ -305,7 +305,7 @@ class TransactionsTest {
     }
 
     private void commit(Propagation propagation, Runnable work) {
-        transaction(propagation).executeWithoutResult(status -> work.run());
+        transaction(propagation).executeWithoutResult(_ -> work.run());
     }
 
     private void rollBack(Propagation propagation, Runnable work) {

@@ -231,7 +231,7 @@ final class CommandRun extends GuardedConnection {
     }
 
     void onRow(String table, long rowid) {
-        changedRowids.computeIfAbsent(table, name -> new ChangedRows()).accept(rowid);
+        changedRowids.computeIfAbsent(table, _ -> new ChangedRows()).accept(rowid);
         if (rowid == Long.MAX_VALUE && !exhaustsRowids) {
             exhaustsRowids = true;
             rejection = largestRowid(table);

@@ -51,12 +51,12 @@ final class Database implements AutoCloseable {
     Closer closer;
 
     /** Receives a failure of a function or collation that SQLite would hide. */
-    Consumer<SQLException> onCallbackFailure = failure -> {};
+    Consumer<SQLException> onCallbackFailure = _ -> {};
 
     /** Receives each result of the application's functions. */
-    Consumer<@Nullable Object> onResult = result -> {};
+    Consumer<@Nullable Object> onResult = _ -> {};
 
-    private Setup setup = functions -> {};
+    private Setup setup = _ -> {};
     private final Map<String, CoreStatement> prepared = new HashMap<>();
 
     private Database(String name, boolean readOnly) throws SQLException {

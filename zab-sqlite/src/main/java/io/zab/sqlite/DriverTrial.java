@@ -36,7 +36,7 @@ final class DriverTrial {
     private static void defineFunctions(SqlFunctions functions) throws SQLException {
         functions.collation("plain", String::compareTo);
         functions.function("same", 1, args -> args.getFirst());
-        functions.function("truth", 0, args -> true);
+        functions.function("truth", 0, _ -> true);
     }
 
     private static void useConnection(Database db) throws SQLException {
@@ -44,8 +44,8 @@ final class DriverTrial {
             db.calculate("SELECT " + value);
         }
         try {
-            new JavaFunction(db, false, args -> null).xFunc();
-        } catch (SQLException expected) {
+            new JavaFunction(db, false, _ -> null).xFunc();
+        } catch (SQLException _) {
             // Outside SQL, it fails to report its error. Inside, SQLite would turn a LinkageError into text.
         }
         db.statements.closed();
@@ -54,7 +54,7 @@ final class DriverTrial {
             ((CoreStatement) statement).pointer.close();
         }
         db.connection.setBusyTimeout(db.connection.getBusyTimeout());
-        db.connection.getDatabase().backup("main", ":memory:", (remaining, pages) -> {});
+        db.connection.getDatabase().backup("main", ":memory:", (_, _) -> {});
     }
 
     @SuppressWarnings("deprecation")

@@ -46,7 +46,7 @@ final class DriverVersion {
     private static boolean loadsNativeLibrary() {
         try {
             return SQLiteJDBCLoader.initialize();
-        } catch (Exception e) {
+        } catch (Exception _) {
             return false;
         }
     }

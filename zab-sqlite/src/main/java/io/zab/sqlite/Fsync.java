@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /** The fsyncs that this module adds to SQLite's own. Tests delay and fail them. */
 interface Fsync {
-    Fsync REAL = (file, channel) -> channel.force(true);
+    Fsync REAL = (_, channel) -> channel.force(true);
 
     void force(Path file, AsynchronousFileChannel channel) throws IOException;
 }

@@ -16,7 +16,7 @@ final class Integrity {
             try {
                 progress.write(0);
                 return false;
-            } catch (IOException cancelled) {
+            } catch (IOException _) {
                 return true;
             }
         };

@@ -34,7 +34,7 @@ final class KeptStatement extends JDBC4PreparedStatement {
         try {
             try {
                 return MethodHandles.lookup().findVarHandle(CoreResultSet.class, "colsMeta", String[].class);
-            } catch (NoSuchFieldException since355) {
+            } catch (NoSuchFieldException _) {
                 return MethodHandles.lookup().findVarHandle(CoreResultSet.class, "columnCount", int.class);
             }
         } catch (ReflectiveOperationException e) {

@@ -64,15 +64,15 @@ final class LogFunctions implements AutoCloseable {
                                 args);
                     });
         }
-        define("current_date", 0, 0, args -> now().substring(0, 10));
-        define("current_time", 0, 0, args -> now().substring(11, 19));
-        define("current_timestamp", 0, 0, args -> now().substring(0, 19).replace('T', ' '));
+        define("current_date", 0, 0, _ -> now().substring(0, 10));
+        define("current_time", 0, 0, _ -> now().substring(11, 19));
+        define("current_timestamp", 0, 0, _ -> now().substring(0, 19).replace('T', ' '));
         // Like SQLite's, it is never the one value that has no abs().
         define(
                 "random",
                 0,
                 0,
-                args -> Math.max(
+                _ -> Math.max(
                         -Long.MAX_VALUE,
                         ByteBuffer.wrap(randomBytes(Long.BYTES)).getLong()));
         define(
@@ -81,9 +81,9 @@ final class LogFunctions implements AutoCloseable {
                 0,
                 (List<@Nullable Object> args) -> randomBytes(
                         calculate("SELECT CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
-        define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
+        define("total_changes", 0, 0, _ -> db.connection.getDatabase().total_changes() - changesBefore);
         for (String name : UNBOUNDED) {
-            define(name, 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, args -> {
+            define(name, 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, _ -> {
                 throw SqlRules.refusal(name + "()", "it could exhaust every node's memory. Use printf()");
             });
         }
@@ -100,7 +100,7 @@ final class LogFunctions implements AutoCloseable {
                     return calculate("SELECT rightstr(?, ?)", args);
                 });
         for (String name : REFUSED) {
-            define(name, -1, 0, args -> {
+            define(name, -1, 0, _ -> {
                 throw SqlRules.refusal(name + "()", "it may differ between nodes. Use it only in a query");
             });
         }

@@ -150,7 +150,7 @@ final class PageFlusher implements AutoCloseable {
                 queries = heldByQueries ? admission.beginFlushForQueries() : 0;
             } while (!finish(false));
             return;
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             // The writer's last checkpoint does the rest.
         } catch (Throwable t) {
             if (t instanceof IOException || Failures.has(t, SQLiteErrorCode.SQLITE_IOERR_FSYNC)) {

@@ -101,7 +101,7 @@ final class QueryAdmission {
                         TimeUnit.NANOSECONDS.timedWait(wal, Math.min(left, SECOND / 10));
                     }
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } catch (IOException e) {
                 throw new SQLException("Cannot read the size of the WAL: " + e, e);

@@ -39,7 +39,7 @@ final class SteppedCopy implements AutoCloseable {
 
     static void write(Database view, Path target, Fsync fsync) throws IOException, SQLException {
         try (var copy = new SteppedCopy(target, fsync)) {
-            view.copyTo(target, (remaining, pages) -> copy.onProgress());
+            view.copyTo(target, (_, _) -> copy.onProgress());
         }
     }
 

@@ -58,7 +58,7 @@ final class TrialSchema implements AutoCloseable {
 
     /** Any other error may depend on the database, or on the application's functions. */
     static void requireSyntax(Scripts scripts) {
-        try (TrialSchema trial = new TrialSchema(db -> {})) {
+        try (TrialSchema trial = new TrialSchema(_ -> {})) {
             for (int version = 1; version <= scripts.version(); version++) {
                 for (String error : trial.run(scripts.text(version))) {
                     if (scripts.rulesOf(version) == Rules.CURRENT

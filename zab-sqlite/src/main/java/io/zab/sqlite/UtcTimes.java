@@ -85,7 +85,7 @@ final class UtcTimes {
                     !text.contains(":")
                             ? text + "T00:00"
                             : !text.contains("-") ? "1970-01-01T" + text : text.replace(' ', 'T'));
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return null; // The driver accepts more forms, or reports the error.
         }
     }

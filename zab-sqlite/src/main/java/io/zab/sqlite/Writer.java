@@ -62,7 +62,7 @@ final class Writer implements AutoCloseable {
         db.reloadSchema(); // It was parsed with the built-in functions.
         schema = Schema.of(db);
         checksum = db.number("SELECT checksum FROM zab_state");
-        db.connection.addUpdateListener((type, database, table, rowid) -> {
+        db.connection.addUpdateListener((_, database, table, rowid) -> {
             if (running != null && database.equals("main")) {
                 running.onRow(table, rowid);
             }

@@ -83,15 +83,14 @@ class BackupShareTest {
         Hang(int call, Duration deadline) throws Exception {
             hangs.add(this);
             AtomicInteger count = new AtomicInteger();
-            backup = backUp(file, deadline, name -> {
+            backup = backUp(file, deadline, _ -> {
                 if (count.getAndIncrement() == call) {
                     writer.complete(Thread.currentThread());
                     resumed.join();
                     interrupted = Thread.interrupted();
                 }
             });
-            CompletableFuture.anyOf(writer, backup.exceptionally(failure -> null))
-                    .get(1, TimeUnit.MINUTES);
+            CompletableFuture.anyOf(writer, backup.exceptionally(_ -> null)).get(1, TimeUnit.MINUTES);
             assertThat(writer.isDone() || deadline.compareTo(WAIT) < 0)
                     .as("only a short backup may end before it hangs: %s", backup)
                     .isTrue();
@@ -159,7 +158,7 @@ class BackupShareTest {
     /** SQLite can copy all of its WAL into the database only if no read transaction is older than the last commit. */
     private void awaitReusableWal(int call) throws Exception {
         write("UPDATE visits SET n = n + 1");
-        Sqlite.query(cluster.get(1), db -> "committed", WAIT).get();
+        Sqlite.query(cluster.get(1), _ -> "committed", WAIT).get();
         try (Connection db = SqlMachine.plain(database)) {
             cluster.await(
                     "a reusable WAL at call " + call + ", " + calls.get(call),
@@ -222,7 +221,7 @@ class BackupShareTest {
                 .filter(i -> calls.get(i).equals("write"))
                 .toArray()) {
             AtomicInteger count = new AtomicInteger();
-            var backup = backUp(nextFile(), WAIT, name -> {
+            var backup = backUp(nextFile(), WAIT, _ -> {
                 if (count.getAndIncrement() == call) {
                     throw new IOException("No space left on device");
                 }
@@ -280,8 +279,8 @@ class BackupShareTest {
         cluster.await(() -> cluster.node(1)
                 .admin()
                 .backup(root.resolve("local.backup"), WAIT)
-                .handle((zxid, failure) -> failure == null)
+                .handle((_, failure) -> failure == null)
                 .get());
-        assertThatThrownBy(backUp(nextFile(), WAIT, name -> {})::join).hasCauseInstanceOf(OverloadedException.class);
+        assertThatThrownBy(backUp(nextFile(), WAIT, _ -> {})::join).hasCauseInstanceOf(OverloadedException.class);
     }
 }

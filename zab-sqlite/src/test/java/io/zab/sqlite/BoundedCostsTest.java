@@ -87,7 +87,7 @@ class BoundedCostsTest {
             assertThat(db.run("INSERT INTO t VALUES (3, 9)")).contains("FOREIGN KEY");
             assertThat(db.query("SELECT v FROM t")).isEqualTo("1 2");
 
-            assertThatThrownBy(() -> db.run(lent -> {
+            assertThatThrownBy(() -> db.run(_ -> {
                         throw full;
                     }))
                     .hasCause(full);

@@ -142,7 +142,7 @@ class ClusterTest {
     @Test
     void queryWaitsForTheFirstScript() {
         AtomicBoolean added = new AtomicBoolean();
-        try (var cluster = TestCluster.start(3, (id, builder) -> {
+        try (var cluster = TestCluster.start(3, (_, builder) -> {
             builder.mount(Coordination.create().mount());
             return added.get() ? SqlMachine.addTo(builder, FIRST) : null;
         })) {

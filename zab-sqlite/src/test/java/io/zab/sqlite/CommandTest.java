@@ -384,7 +384,7 @@ class CommandTest {
         assertThatThrownBy(() -> db.run(c -> {
                     try {
                         return execute(c, sql);
-                    } catch (SQLException e) {
+                    } catch (SQLException _) {
                         return "ignored";
                     }
                 }))
@@ -396,7 +396,7 @@ class CommandTest {
     void statementKeptFromAnEarlierCommandStopsTheNode() {
         List<PreparedStatement> kept = new ArrayList<>();
         db.run(c -> kept.add(c.prepareStatement("DELETE FROM t")));
-        assertThatThrownBy(() -> db.run(c -> kept.get(0).executeUpdate())).hasMessageContaining("Do not keep it");
+        assertThatThrownBy(() -> db.run(_ -> kept.get(0).executeUpdate())).hasMessageContaining("Do not keep it");
     }
 
     @Test

@@ -77,7 +77,7 @@ class DataSourceTest {
                 () -> JdbcClient.create(source).sql(COUNT).query(Integer.class).single();
         List<Supplier<Integer>> libraries = List.of(
                 spring,
-                () -> readOnly.execute(status -> spring.get()),
+                () -> readOnly.execute(_ -> spring.get()),
                 () -> Jdbi.create(source)
                         .inTransaction(
                                 handle -> handle.select(COUNT).mapTo(int.class).one()),
@@ -193,8 +193,7 @@ class DataSourceTest {
             insert(2);
             assertThat(execute(db, COUNT)).isEqualTo("1");
         }
-        assertThatThrownBy(
-                        cluster.get(1).read(state -> Jdbi.create(source(true)).open())::get)
+        assertThatThrownBy(cluster.get(1).read(_ -> Jdbi.create(source(true)).open())::get)
                 .hasMessageContaining("apply thread");
     }
 

@@ -38,7 +38,7 @@ class DeletedRowsTest {
                     return true;
                 }
             }
-        } catch (NoSuchFileException | UncheckedIOException deletedMeanwhile) {
+        } catch (NoSuchFileException | UncheckedIOException _) {
             return true; // The search was incomplete.
         }
         return false;

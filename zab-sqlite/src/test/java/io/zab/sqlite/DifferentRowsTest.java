@@ -36,7 +36,7 @@ class DifferentRowsTest {
     private TestCluster<Mount<Run, String, SqlMachine>> cluster;
 
     private TestCluster<?> start() {
-        return start((id, builder) -> {});
+        return start((_, _) -> {});
     }
 
     private TestCluster<?> start(BiConsumer<Integer, ZabNodeBuilder> settings) {
@@ -67,7 +67,7 @@ class DifferentRowsTest {
 
     @Test
     void testkitNamesTheFirstRowThatDiffers() {
-        try (var unused = start()) {
+        try (var _ = start()) {
             write("UPDATE t SET v = (k + NODE) % 2 WHERE k > 1");
 
             assertThatThrownBy(cluster::assertReplicasAgree)
@@ -77,7 +77,7 @@ class DifferentRowsTest {
 
     @Test
     void otherChecksumOfEqualRowsIsNoDifferenceAndAnObserverNeedsNoDatabase() {
-        try (var unused = start()) {
+        try (var _ = start()) {
             write("UPDATE t SET v = 0 WHERE NODE = 3");
             cluster.awaitReady(cluster.addObserver());
 
@@ -91,7 +91,7 @@ class DifferentRowsTest {
     @Test
     @Tag("integration")
     void voterWithAnotherValueIsSuspendedThroughARestartUntilItsRepair() {
-        try (var unused = start()) {
+        try (var _ = start()) {
             write("UPDATE t SET v = (NODE = 3)");
 
             cluster.await("a scan has suspended node 3", WAIT, cluster.get(3)::isSuspended);
@@ -111,7 +111,7 @@ class DifferentRowsTest {
     @Test
     @Tag("integration")
     void otherRowsKeepANodeSuspendedThatAnEarlierVersionMarkedForItsSnapshot(@TempDir Path data) throws IOException {
-        try (var unused = start((id, builder) -> builder.storage(Storage.directory(data.resolve(id.toString()))))) {
+        try (var _ = start((id, builder) -> builder.storage(Storage.directory(data.resolve(id.toString()))))) {
             write("UPDATE t SET v = (NODE = 3)");
             Path marker = data.resolve("3/diverged");
             cluster.await("a scan has suspended node 3", WAIT, () -> Files.exists(marker));
@@ -128,7 +128,7 @@ class DifferentRowsTest {
     @Test
     @Tag("integration")
     void votersThatAllHaveOtherValuesKeepServing() {
-        try (var unused = start()) {
+        try (var _ = start()) {
             write("UPDATE t SET v = NODE");
 
             assertThat(compare().differences()).hasSize(1);
@@ -141,7 +141,7 @@ class DifferentRowsTest {
     @Test
     @Tag("integration")
     void runningNodesNoticeRandomKeysAndTheNodeWithTheUpdateRepairsTheOthers() {
-        try (var unused = start()) {
+        try (var _ = start()) {
             write("INSERT INTO t VALUES (10 + NODE, 'open')");
             write("UPDATE t SET v = 'paid' WHERE k = 11");
 
@@ -163,7 +163,7 @@ class DifferentRowsTest {
     @Test
     @Tag("integration")
     void disputedDatabaseStaysOutOfServiceAfterBothNodesRestart() {
-        try (var unused = start()) {
+        try (var _ = start()) {
             cluster.stop(3);
             write("DELETE FROM t WHERE NODE = 3");
             cluster.stop(2);

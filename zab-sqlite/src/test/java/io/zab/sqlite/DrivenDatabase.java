@@ -33,7 +33,7 @@ final class DrivenDatabase implements AutoCloseable {
 
     /** Opens a new database, and runs the first script. */
     DrivenDatabase(Path root, String... scripts) throws IOException {
-        this(root, new Scripts(List.of(scripts), Integer.MAX_VALUE), functions -> {});
+        this(root, new Scripts(List.of(scripts), Integer.MAX_VALUE), _ -> {});
     }
 
     DrivenDatabase(Path root, Scripts scripts, Database.Setup setup) throws IOException {

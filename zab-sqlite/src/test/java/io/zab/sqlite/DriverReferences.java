@@ -38,7 +38,7 @@ final class DriverReferences {
 
     Set<String> members() {
         Set<String> members = new TreeSet<>();
-        classes.values().forEach(bytes -> visit(bytes, (member, nameAt) -> members.add(member)));
+        classes.values().forEach(bytes -> visit(bytes, (member, _) -> members.add(member)));
         return members;
     }
 

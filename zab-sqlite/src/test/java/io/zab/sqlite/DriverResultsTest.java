@@ -23,7 +23,7 @@ class DriverResultsTest {
 
     @BeforeEach
     void open(@TempDir Path root) throws IOException {
-        db = new DrivenDatabase(root, Scripts.of("CREATE TABLE t (v, spare)"), functions -> {});
+        db = new DrivenDatabase(root, Scripts.of("CREATE TABLE t (v, spare)"), _ -> {});
     }
 
     @AfterEach
@@ -110,7 +110,7 @@ class DriverResultsTest {
             sql.prepareStatement("SELECT * FROM t").executeQuery().next();
             try {
                 return execute(sql, "ALTER TABLE t DROP COLUMN spare");
-            } catch (SQLException locked) {
+            } catch (SQLException _) {
                 sql.createStatement().execute("INSERT INTO t (v) VALUES (3)");
                 return "inserted";
             }

@@ -102,7 +102,7 @@ class FailureOnOneNodeTest {
      * that the node has stopped waiting for the voters.
      */
     private static Runnable expectInTime(Class<?> exception, long beganNanos, CompletableFuture<?> request) {
-        var took = request.handle((result, failure) -> Duration.ofNanos(System.nanoTime() - beganNanos));
+        var took = request.handle((_, _) -> Duration.ofNanos(System.nanoTime() - beganNanos));
         return () -> {
             Throwable failure = failureOf(request);
             assumeTrue(
@@ -113,7 +113,7 @@ class FailureOnOneNodeTest {
     }
 
     private static Throwable failureOf(CompletableFuture<?> request) {
-        return request.handle((result, failure) -> failure).join();
+        return request.handle((_, failure) -> failure).join();
     }
 
     /** Repeats the order, because the first wait can end before any vote has arrived if the machine stalls. */
@@ -128,7 +128,7 @@ class FailureOnOneNodeTest {
     private void orderTogether(int node, List<String> customers) {
         slow.addAll(cluster.ids());
         var answers = customers.stream()
-                .map(it -> order(node, it).exceptionally(e -> ""))
+                .map(it -> order(node, it).exceptionally(_ -> ""))
                 .toList();
         assertThat(cluster.get(node).propose(new Run("refuse"), Duration.ofMillis(300)))
                 .failsWithin(WAIT);
@@ -207,7 +207,7 @@ class FailureOnOneNodeTest {
                             Sqlite.query(mount, view -> execute(view, ORDERS), WAIT),
                             Sqlite.query(
                                     mount,
-                                    view -> {
+                                    _ -> {
                                         queried.complete(null);
                                         throw new SQLException("There is no such order");
                                     },
@@ -245,7 +245,7 @@ class FailureOnOneNodeTest {
                     var before = cluster.node(odd).readBarrier().join();
                     var held = order(odd, "!1 !2 !3");
                     cluster.await(() -> failedAt.getOrDefault(odd, before).isAfter(before));
-                    assertThat(cluster.get(odd).readLocal(state -> true)).succeedsWithin(WAIT);
+                    assertThat(cluster.get(odd).readLocal(_ -> true)).succeedsWithin(WAIT);
                     assertThat(execute(db, ORDERS)).isEqualTo("3");
                     if (!held.isDone()) {
                         return;
@@ -261,7 +261,7 @@ class FailureOnOneNodeTest {
 
     private void occupy(int node, CompletableFuture<Void> until) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
-        var unused = cluster.get(node).readLocal(state -> {
+        var _ = cluster.get(node).readLocal(_ -> {
             begun.complete(null);
             return until.join();
         });
@@ -295,11 +295,10 @@ class FailureOnOneNodeTest {
         assertThat(failureOf(order(odd, "Bob"))).isInstanceOf(OutcomeUnknownException.class);
         assertThat(failureOf(Sqlite.query(cluster.get(odd), db -> execute(db, ORDERS))))
                 .isInstanceOf(NotAppliedException.class);
-        assertThat(cluster.get(odd).readLocal(state -> true)).succeedsWithin(WAIT);
+        assertThat(cluster.get(odd).readLocal(_ -> true)).succeedsWithin(WAIT);
         assertThat(serves(odd)).isTrue();
         proceed.complete(null);
-        cluster.await(
-                () -> stalledVoterThrows ? failureOf(cluster.get(odd).read(state -> true)) == null : !serves(odd));
+        cluster.await(() -> stalledVoterThrows ? failureOf(cluster.get(odd).read(_ -> true)) == null : !serves(odd));
     }
 
     @Test
@@ -324,11 +323,11 @@ class FailureOnOneNodeTest {
         List<Integer> answered = new CopyOnWriteArrayList<>();
         List<CompletableFuture<Boolean>> rejections = new ArrayList<>();
         CompletableFuture<Void> attached = new CompletableFuture<>();
-        var blocker = cluster.get(1).readLocal(state -> attached.join());
+        var blocker = cluster.get(1).readLocal(_ -> attached.join());
         for (int i = 0; i < 100; i++) {
             int index = i;
             rejections.add(order(1, i % 10 == 0 ? "abroad" : "customer " + i)
-                    .handle((id, failure) -> answered.add(index) && failure instanceof CommandRejectedException));
+                    .handle((_, failure) -> answered.add(index) && failure instanceof CommandRejectedException));
         }
         attached.complete(null);
         blocker.join();
@@ -378,7 +377,7 @@ class FailureOnOneNodeTest {
             int other = cluster.others(restarted).get(0);
             cluster.awaitReady(other);
             var orders = IntStream.range(0, 200)
-                    .mapToObj(i -> order(other, "abroad"))
+                    .mapToObj(_ -> order(other, "abroad"))
                     .toList();
             cluster.start(restarted);
             orders.forEach(each -> assertThatThrownBy(each::join).hasCauseInstanceOf(CommandRejectedException.class));

@@ -47,7 +47,7 @@ final class FaultyShare extends FileSystemProvider {
 
     Path wrap(Path real) {
         return (Path) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Path.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {Path.class}, (_, method, arguments) -> {
                     if (arguments != null && arguments[0] instanceof Path other) {
                         arguments[0] = Path.of(other.toString());
                     }

@@ -84,7 +84,7 @@ class FlushClusterTest {
         cluster.await(() -> cluster.node(1)
                 .admin()
                 .backup(root.resolve("next"), WAIT)
-                .handle((zxid, busy) -> busy == null)
+                .handle((_, busy) -> busy == null)
                 .get());
 
         assertThat(root.resolve("backup")).doesNotExist();
@@ -101,7 +101,7 @@ class FlushClusterTest {
         syncs.next(PAGES).fail();
 
         cluster.await(() -> {
-            var unused = cluster.get(1).propose(new Run(COUNT), WAIT);
+            var _ = cluster.get(1).propose(new Run(COUNT), WAIT);
             return cluster.node(1).status().role() == Role.STOPPED;
         });
 
@@ -128,7 +128,7 @@ class FlushClusterTest {
     @Test
     void crashDuringTheLocalCopyLosesNoWrite() throws Exception {
         var killed = CompletableFuture.runAsync(() -> cluster.kill(1));
-        assertThat(backup.handle((zxid, failure) -> failure).get()).isNotNull();
+        assertThat(backup.handle((_, failure) -> failure).get()).isNotNull();
         syncs.resumeAll();
         mayCopy.complete(true);
         killed.get();

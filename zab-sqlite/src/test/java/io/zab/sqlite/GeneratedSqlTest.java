@@ -145,7 +145,7 @@ class GeneratedSqlTest {
     private static String commit(Connection plain, String sql) throws SQLException {
         try {
             return SqlMachine.execute(plain, "BEGIN;" + sql + "; COMMIT") + "\n";
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             // The savepoint opens a transaction if the error has ended the first.
             SqlMachine.execute(plain, "SAVEPOINT any; ROLLBACK");
             // FTS5 would keep a setting that was rolled back until the database is opened again.

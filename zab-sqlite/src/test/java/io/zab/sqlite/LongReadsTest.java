@@ -71,7 +71,7 @@ class LongReadsTest {
             case QUERY, CANCELLED_QUERY -> {
                 var began = new CompletableFuture<Boolean>();
                 var mayEnd = new CompletableFuture<Boolean>().orTimeout(2, TimeUnit.MINUTES);
-                var report = Sqlite.query(cluster.get(1), db -> began.complete(true) && mayEnd.join(), WAIT);
+                var report = Sqlite.query(cluster.get(1), _ -> began.complete(true) && mayEnd.join(), WAIT);
                 began.get();
                 write();
                 if (read == Read.CANCELLED_QUERY) {
@@ -90,7 +90,7 @@ class LongReadsTest {
                 }
             }
             case SPRING_TRANSACTION ->
-                new TransactionTemplate(new DataSourceTransactionManager(source)).executeWithoutResult(status -> {
+                new TransactionTemplate(new DataSourceTransactionManager(source)).executeWithoutResult(_ -> {
                     JdbcClient.create(source).sql(COUNT).query().singleValue();
                     write();
                 });
@@ -110,7 +110,7 @@ class LongReadsTest {
     /** The read returns after the commit. */
     private void write() {
         run("INSERT INTO t VALUES (zeroblob(9e6))");
-        cluster.get(1).read(machine -> true).join();
+        cluster.get(1).read(_ -> true).join();
     }
 
     private void run(String sql) {

@@ -431,7 +431,7 @@ class PageFlusherTest {
                     if (Files.isSameFile(each, db.folder.resolve(PAGES))) {
                         found.add(Files.readString(Path.of("/proc/self/fdinfo").resolve(each.getFileName())));
                     }
-                } catch (NoSuchFileException closed) {
+                } catch (NoSuchFileException _) {
                     // It belonged to another thread.
                 }
             }

@@ -60,11 +60,11 @@ class PendingScriptTest {
                     batch.addBatch("DELETE FROM notes");
                     try {
                         return batch.executeBatch();
-                    } catch (SQLException e) {
+                    } catch (SQLException _) {
                         return "declined";
                     }
                 })) {
-            try (var db = new DrivenDatabase(root, scripts, functions -> {})) {
+            try (var db = new DrivenDatabase(root, scripts, _ -> {})) {
                 db.run("INSERT INTO notes VALUES ('milk')");
                 db.crash();
                 assertThatThrownBy(() -> db.run(early)).hasMessageMatching("(?s).*(script 2 has not run|author).*");
@@ -87,7 +87,7 @@ class PendingScriptTest {
 
     @Test
     void missingRowDuringARolloutOnlyRejects() throws IOException {
-        try (var db = new DrivenDatabase(root, Scripts.of(FIRST, SECOND), functions -> {})) {
+        try (var db = new DrivenDatabase(root, Scripts.of(FIRST, SECOND), _ -> {})) {
             db.crash();
             assertThat(db.run(lent -> Jdbi.create(lent)
                             .open()

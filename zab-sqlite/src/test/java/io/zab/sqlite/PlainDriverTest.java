@@ -77,7 +77,7 @@ class PlainDriverTest {
 
         @Override
         public void inTransaction(Consumer<Library> work) {
-            handle.useTransaction(same -> work.accept(this));
+            handle.useTransaction(_ -> work.accept(this));
         }
     }
 
@@ -102,7 +102,7 @@ class PlainDriverTest {
             manager.setRollbackOnCommitFailure(true);
             var template = new TransactionTemplate(manager);
             template.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
-            template.executeWithoutResult(status -> work.accept(this));
+            template.executeWithoutResult(_ -> work.accept(this));
         }
     }
 
@@ -196,7 +196,7 @@ class PlainDriverTest {
     }
 
     private DrivenDatabase open() throws Exception {
-        return new DrivenDatabase(root, Scripts.of(SCHEMA), functions -> {});
+        return new DrivenDatabase(root, Scripts.of(SCHEMA), _ -> {});
     }
 
     @Test
@@ -245,11 +245,11 @@ class PlainDriverTest {
     void failureThatOtherNodesMayNotHaveStopsTheNode() throws Exception {
         List<Connection> kept = new ArrayList<>();
         for (Sqlite.Query<?> command : List.<Sqlite.Query<?>>of(
-                db -> kept.get(0).createStatement(),
-                db -> {
+                _ -> kept.get(0).createStatement(),
+                _ -> {
                     throw new IllegalStateException(new InterruptedException());
                 },
-                db -> {
+                _ -> {
                     throw new StackOverflowError();
                 })) {
             try (var driven = open()) {
@@ -269,7 +269,7 @@ class PlainDriverTest {
 
     @Test
     void newRulesBeginWithTheFirstNewScript() throws Exception {
-        try (var driven = new DrivenDatabase(root, Scripts.after(List.of(SCHEMA), ""), functions -> {})) {
+        try (var driven = new DrivenDatabase(root, Scripts.after(List.of(SCHEMA), ""), _ -> {})) {
             assertThat(driven.run(bind(Optional.of("Ann")))).isEqualTo("'Optional[Ann]'");
             assertThat(driven.run(Connection::getAutoCommit)).isEqualTo("false");
 

@@ -44,7 +44,7 @@ class QueryFlushTest {
 
     @BeforeEach
     void open() throws IOException {
-        db = new DrivenDatabase(root, Scripts.of("CREATE TABLE t (id INTEGER PRIMARY KEY, v, filler)"), functions -> {
+        db = new DrivenDatabase(root, Scripts.of("CREATE TABLE t (id INTEGER PRIMARY KEY, v, filler)"), _ -> {
             if (connectionsFail.get()) {
                 throw new IllegalStateException("The application cannot define its functions");
             }

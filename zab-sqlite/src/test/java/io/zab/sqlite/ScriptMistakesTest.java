@@ -80,7 +80,7 @@ class ScriptMistakesTest {
     void scriptMayNeedRowsOrCorrectOneThatFailsOnThem() throws IOException {
         String needsRows = "CREATE TABLE t (a NOT NULL); INSERT INTO t SELECT max(text) FROM notes; DELETE FROM f";
         try (var db = new DrivenDatabase(
-                root, Scripts.of(FIRST, needsRows, UNIQUE, "DELETE FROM notes; " + UNIQUE), functions -> {})) {
+                root, Scripts.of(FIRST, needsRows, UNIQUE, "DELETE FROM notes; " + UNIQUE), _ -> {})) {
             db.run("INSERT INTO notes VALUES (1), (1)");
             for (int version = 2; version <= 4; version++) {
                 assertThat(db.machine.schemaProblem(4)).isNull();
@@ -93,8 +93,8 @@ class ScriptMistakesTest {
 
     @Test
     void scriptThatMissesAnEarlierRenameIsNoCorrectedCopy() throws IOException {
-        try (var db = new DrivenDatabase(
-                root, Scripts.of(FIRST, "ALTER TABLE notes RENAME text TO body", UNIQUE), functions -> {})) {
+        try (var db =
+                new DrivenDatabase(root, Scripts.of(FIRST, "ALTER TABLE notes RENAME text TO body", UNIQUE), _ -> {})) {
             assertThat(db.machine.schemaProblem(3)).contains("script 3", "no such column");
         }
     }
@@ -104,7 +104,7 @@ class ScriptMistakesTest {
         List<String> forms = List.of(FIRST, "\uFEFF" + FIRST.replace("\n", "\r\n"));
         for (String stored : forms) {
             var listed = new DrivenDatabase(root, stored);
-            var plain = new DrivenDatabase(root, Scripts.of(stored), functions -> {});
+            var plain = new DrivenDatabase(root, Scripts.of(stored), _ -> {});
             listed.close();
             plain.close();
             for (String next : forms) {
@@ -130,11 +130,10 @@ class ScriptMistakesTest {
         logger.addAppender(log);
         Level usual = logger.getLevel();
         logger.setLevel(Level.WARN);
-        try (var db =
-                new DrivenDatabase(root, Scripts.of("CREATE TABLE books (shelf REFERENCES gone)"), functions -> {})) {
+        try (var db = new DrivenDatabase(root, Scripts.of("CREATE TABLE books (shelf REFERENCES gone)"), _ -> {})) {
             for (int i = 0; i < 2; i++) {
                 db.run("SELECT " + i + " FROM book");
-                db.run(any -> Integer.parseInt("six"));
+                db.run(_ -> Integer.parseInt("six"));
                 db.run("UPDTE books SET shelf = 1");
             }
             assertThat(log.list)

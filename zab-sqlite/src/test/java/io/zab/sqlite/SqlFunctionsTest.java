@@ -26,7 +26,7 @@ class SqlFunctionsTest {
         return new DrivenDatabase(root, SCRIPTS, functions -> {
             functions.function("regexp", 2, args -> Pattern.matches((String) args.get(0), (String) args.get(1)));
             functions.function("same", 1, args -> args.get(0));
-            functions.function("overflow", 0, args -> {
+            functions.function("overflow", 0, _ -> {
                 throw new StackOverflowError();
             });
             functions.collation("number", Comparator.comparing(Integer::valueOf));

@@ -57,7 +57,7 @@ class SteppedCopyTest {
     @ValueSource(ints = {1, 2, 4})
     void failedStepFailsOnlyItsCopy(int step) throws IOException {
         AtomicInteger steps = new AtomicInteger();
-        db.machine.fsync = (file, channel) -> {
+        db.machine.fsync = (_, _) -> {
             if (steps.incrementAndGet() == step) {
                 throw new IOException("Input/output error");
             }

@@ -178,7 +178,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     public void restore(DataInputStream in) throws IOException {
         byte[] snapshot = in.readAllBytes();
         restoring = true;
-        var unused = explaining(() -> {
+        var _ = explaining(() -> {
             checker.checkRestoreReplaces(machine, snapshot);
             replaceShadow(snapshot);
             return true;

@@ -150,7 +150,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
     }
 
     private static void callDatabase(Runnable call) {
-        var unused = callDatabase(() -> {
+        var _ = callDatabase(() -> {
             call.run();
             return true;
         });
@@ -281,7 +281,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
     private void checkAtEnd(Zxid last) {
         if (!history.isEmpty()) {
             if (machines.firstEntry().getValue().instance().replica().isOnDisk()) {
-                var unused = callDatabase(() -> crashes.check(history));
+                var _ = callDatabase(() -> crashes.check(history));
             }
             applyOnceMore(last);
         }

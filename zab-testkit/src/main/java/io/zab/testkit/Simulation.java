@@ -148,7 +148,7 @@ public final class Simulation<M extends StateMachine> {
 
     private SimulationReport run(long from, long to, @Nullable Duration atMost, Runs worlds, AtomicLong transactions) {
         AtomicReference<@Nullable Failure> first = new AtomicReference<>();
-        Campaign campaign = new Campaign(worlds, settings.plan(from), to, atMost, (plan, world, failure) -> {
+        Campaign campaign = new Campaign(worlds, settings.plan(from), to, atMost, (_, _, failure) -> {
             worlds.close();
             if (failure != null) {
                 first.compareAndSet(null, failure);

@@ -137,7 +137,7 @@ final class CollectionKinds {
                                         io.vavr.collection.HashMultimap.withSet()
                                                 .empty(),
                                         (map, n) -> map.put(n % 2, n))),
-                new Kind("Vavr map with opaque keys", all -> Vector.ofAll(all).toMap(n -> new Object(), n -> n)),
+                new Kind("Vavr map with opaque keys", all -> Vector.ofAll(all).toMap(_ -> new Object(), n -> n)),
                 new Kind(
                         "Vavr map of protobuf",
                         all -> Vector.ofAll(all).toMap(n -> ByteString.copyFromUtf8("seat" + n), Int64Value::of)),
@@ -247,7 +247,7 @@ final class CollectionKinds {
                 new Kind("millions of elements", all -> IntInterval.zeroTo(all.size() * 400_000)),
                 new Kind(
                         "view that throws",
-                        all -> Multimaps.transformValues(Multimaps.index(all, n -> n), n -> {
+                        all -> Multimaps.transformValues(Multimaps.index(all, n -> n), _ -> {
                             throw new IllegalStateException("not loaded");
                         })),
                 new Kind("elements that all refer to each other", all -> {
@@ -270,27 +270,25 @@ final class CollectionKinds {
                 filled("cache", () -> CacheBuilder.newBuilder().build(), (cache, n) -> cache.put(n, n)),
                 filled("listeners", HashMultimap::<Long, Runnable>create, (map, n) -> map.put(n, () -> {})),
                 filled("waiting futures", HashMultimap::create, (map, n) -> map.put(n, new CompletableFuture<>())),
-                filled("memoized value", () -> Suppliers.memoize(() -> HashSet.of(1)), (memo, n) -> {
-                    var unused = memo.get();
+                filled("memoized value", () -> Suppliers.memoize(() -> HashSet.of(1)), (memo, _) -> {
+                    var _ = memo.get();
                 }),
                 new Kind("spare capacity", all -> new LongLongHashMap(100 * all.size())),
-                new Kind("infinite stream", all -> Stream.from(1)),
-                new Kind("infinite stream in a vector", all -> Vector.of(Stream.from(1))),
-                new Kind(
-                        "infinite lazy list in a vector",
-                        all -> Vector.of(scala.collection.immutable.LazyList.from(1))),
-                new Kind("infinite iterator", all -> Iterator.from(1)),
-                new Kind("infinite iterable", all -> Iterables.cycle(1, 2)),
-                new Kind("infinite lazy view", all -> LazyIterate.adapt(Iterables.cycle(1, 2))),
-                new Kind("incomplete future", all -> Promise.make().future()),
+                new Kind("infinite stream", _ -> Stream.from(1)),
+                new Kind("infinite stream in a vector", _ -> Vector.of(Stream.from(1))),
+                new Kind("infinite lazy list in a vector", _ -> Vector.of(scala.collection.immutable.LazyList.from(1))),
+                new Kind("infinite iterator", _ -> Iterator.from(1)),
+                new Kind("infinite iterable", _ -> Iterables.cycle(1, 2)),
+                new Kind("infinite lazy view", _ -> LazyIterate.adapt(Iterables.cycle(1, 2))),
+                new Kind("incomplete future", _ -> Promise.make().future()),
                 new Kind(
                         "long that is parsed as an int",
                         all -> Vector.of(
                                 all.isEmpty()
                                         ? JsonNodeFactory.instance.numberNode(1)
                                         : JsonNodeFactory.instance.numberNode(1L))),
-                new Kind("paths", all -> Vector.of(Path.of("seats", "sold"))),
-                new Kind("multimap that contains itself", all -> {
+                new Kind("paths", _ -> Vector.of(Path.of("seats", "sold"))),
+                new Kind("multimap that contains itself", _ -> {
                     var map = ArrayListMultimap.create();
                     map.put(1, map);
                     return map;

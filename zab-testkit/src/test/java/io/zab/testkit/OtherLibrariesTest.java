@@ -80,7 +80,7 @@ class OtherLibrariesTest {
             Struct result = Struct.newBuilder().putFields("price", price).build();
             if (instance % 2 == 0) {
                 // These change only caches and representations.
-                var unused = prices.hashCode()
+                var _ = prices.hashCode()
                         + result.hashCode()
                         + last.hashCode()
                         + json.valueToTree(number).size();
@@ -170,7 +170,7 @@ class OtherLibrariesTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -36,7 +36,7 @@ class SimulationLoggingTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -67,7 +67,7 @@ class SimulationLoggingTest {
                 .steps(1500)
                 .faults(Fault.KILL, Fault.DAMAGE)
                 .stateMachine(Stateless::new)
-                .requests(random -> new byte[1])
+                .requests(_ -> new byte[1])
                 .build()
                 .run(3);
 

@@ -176,7 +176,7 @@ class SimulationTest {
     @Test
     void replayReproducesFailureOfFinalCheck() {
         Simulation<Sum> simulation = sum(Sum::new)
-                .checkAtEnd(all -> {
+                .checkAtEnd(_ -> {
                     throw new AssertionError("never enough");
                 })
                 .build();
@@ -223,7 +223,7 @@ class SimulationTest {
     @Test
     void interruptStopsFurtherSeeds() {
         Simulation<Sum> simulation = sum(Sum::new)
-                .checkAtEnd(all -> Thread.currentThread().interrupt())
+                .checkAtEnd(_ -> Thread.currentThread().interrupt())
                 .build();
         assertThatThrownBy(() -> simulation.run(1, Long.MAX_VALUE)).hasMessageContaining("interrupted");
         assertThat(Thread.interrupted()).isTrue();
@@ -331,7 +331,7 @@ class SimulationTest {
     @Test
     void attributesNullRequestToTheApplication() {
         Simulation<Sum> simulation =
-                sum(Sum::new).requests(random -> null).shrinkFor(Duration.ZERO).build();
+                sum(Sum::new).requests(_ -> null).shrinkFor(Duration.ZERO).build();
         assertThatThrownBy(() -> simulation.run(SEEDS))
                 .hasMessageStartingWith("StateMachine (null): requests(...) returned null");
     }

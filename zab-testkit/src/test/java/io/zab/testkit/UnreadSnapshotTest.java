@@ -70,7 +70,7 @@ class UnreadSnapshotTest {
                 .peers(3)
                 .steps(500)
                 .stateMachine(machine)
-                .requests(random -> new byte[1])
+                .requests(_ -> new byte[1])
                 .build()
                 .run(3);
     }

@@ -62,7 +62,7 @@ public final class ZkTestServer implements Closeable {
 
     /** Creates a server on this port, and starts it if asked to. 0 and -1 choose a free one. */
     public ZkTestServer(int port, boolean start) {
-        this(port, start, builder -> {});
+        this(port, start, _ -> {});
     }
 
     /** Starts a server on a free port. The customizer changes its settings before each start. */

@@ -145,7 +145,7 @@ public final class ZkTreeWriter implements Closeable {
         Files.move(temporary, target);
         try (FileChannel directory = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
             directory.force(true);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             // Windows cannot open a directory.
         }
     }

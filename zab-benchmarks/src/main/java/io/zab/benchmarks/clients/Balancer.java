@@ -52,7 +52,7 @@ final class Balancer implements AutoCloseable {
             connections.increment();
             AsynchronousSocketChannel server = AsynchronousSocketChannel.open();
             int port = servers.get(ThreadLocalRandom.current().nextInt(servers.size()));
-            server.connect(new InetSocketAddress(Loopback.HOST, port), List.of(client, server), then(connected -> {
+            server.connect(new InetSocketAddress(Loopback.HOST, port), List.of(client, server), then(_ -> {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 server.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 copy(client, server, ByteBuffer.allocate(16 << 10).flip(), false);
@@ -67,7 +67,7 @@ final class Balancer implements AutoCloseable {
             return;
         }
         if (buffer.hasRemaining()) {
-            to.write(buffer, List.of(from, to), then(written -> copy(from, to, buffer, toClient)));
+            to.write(buffer, List.of(from, to), then(_ -> copy(from, to, buffer, toClient)));
             return;
         }
         from.read(buffer.clear(), List.of(from, to), then((Integer count) -> {

@@ -32,7 +32,7 @@ final class CuratorTenant implements Tenant {
         client = CuratorCluster.connect(Loopback.HOST + ":" + port, SESSION);
         root = "/" + namespace;
         client.getConnectionStateListenable()
-                .addListener((any, state) -> lostSessions.addAndGet(state == ConnectionState.LOST ? 1 : 0));
+                .addListener((_, state) -> lostSessions.addAndGet(state == ConnectionState.LOST ? 1 : 0));
     }
 
     private InterProcessMutex mutex(String lock) {
@@ -62,7 +62,7 @@ final class CuratorTenant implements Tenant {
 
     @Override
     public void runEverySecond(LongConsumer task) {
-        var unused = Waits.inThread("tick", () -> {
+        var _ = Waits.inThread("tick", () -> {
             long second = 0;
             while (true) {
                 second = Math.max(second + 1, System.currentTimeMillis() / 1_000);
@@ -71,7 +71,7 @@ final class CuratorTenant implements Tenant {
                     Grant grant = acquire("tick");
                     task.accept(second);
                     grant.release();
-                } catch (KeeperException | TimeoutException e) {
+                } catch (KeeperException | TimeoutException _) {
                     // The run is missed.
                 }
             }
@@ -114,7 +114,7 @@ final class CuratorTenant implements Tenant {
         cache.listenable()
                 .addListener(CuratorCacheListener.builder()
                         .forInitialized(() -> started.complete(true))
-                        .forChanges((before, after) -> onChange.run())
+                        .forChanges((_, _) -> onChange.run())
                         .build());
         cache.start();
         Waits.get(started);

@@ -131,7 +131,7 @@ final class Isolation {
     private void report(Runner runner, Case each, Product system, Measurement measurement) {
         Bystander.Result result = measurement.result();
         runner.log(system.label, each.label() + ": " + result + "; " + measurement.load());
-        results.computeIfAbsent(each, any -> new EnumMap<>(Product.class))
+        results.computeIfAbsent(each, _ -> new EnumMap<>(Product.class))
                 .put(
                         system,
                         String.join(

@@ -98,7 +98,7 @@ public final class Neighbours implements AutoCloseable {
             ChildJvm.reply("ready");
             requests.take();
             for (Callable<?> task : tasks) {
-                var unused = Waits.inThread("neighbour", () -> haltOnFailure(task));
+                var _ = Waits.inThread("neighbour", () -> haltOnFailure(task));
             }
             while (true) {
                 requests.take();
@@ -173,7 +173,7 @@ public final class Neighbours implements AutoCloseable {
         AtomicBoolean refused = new AtomicBoolean();
         for (int key = 0; ; key = (key + 1) % Tenant.KEYS) {
             window.acquire();
-            var unused = tenant.put(key, VALUE).whenComplete((result, failure) -> {
+            var _ = tenant.put(key, VALUE).whenComplete((_, failure) -> {
                 if (failure == null) {
                     completed.increment();
                 } else {
@@ -192,7 +192,7 @@ public final class Neighbours implements AutoCloseable {
                 step.run();
                 completed.increment();
                 done++;
-            } catch (Exception e) {
+            } catch (Exception _) {
                 Thread.sleep(BACK_OFF_MILLIS);
             }
         }

@@ -110,7 +110,7 @@ public final class Voters implements AutoCloseable {
                 try {
                     member.yieldTo(PeerId.of(COUNT));
                     return !member.isLeader();
-                } catch (ExecutionException e) {
+                } catch (ExecutionException _) {
                     return false; // A JVM that has just started can be too slow to take over.
                 }
             });

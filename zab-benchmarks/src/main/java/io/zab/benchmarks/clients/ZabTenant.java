@@ -50,7 +50,7 @@ final class ZabTenant implements Tenant {
     @Override
     public void joinJobs(int count) throws Exception {
         for (int job = 0; job < count; job++) {
-            zab.job("job-" + job, Schedule.every(Duration.ofHours(1))).run(run -> {});
+            zab.job("job-" + job, Schedule.every(Duration.ofHours(1))).run(_ -> {});
         }
         // The call waits for this client's runner to join.
         if (Waits.get(zab.jobControl("job-" + (count - 1)).status()).isEmpty()) {
@@ -85,7 +85,7 @@ final class ZabTenant implements Tenant {
 
             @Override
             public void onChanges(List<Change> changes) {
-                changes.forEach(change -> onChange.run());
+                changes.forEach(_ -> onChange.run());
             }
         });
         Waits.get(started);

@@ -143,7 +143,7 @@ public final class CuratorCluster implements Cluster {
     public static CompletableFuture<?> put(CuratorFramework client, String path, byte[] value) throws Exception {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         client.setData()
-                .inBackground((same, event) -> {
+                .inBackground((_, event) -> {
                     KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
                     if (code == KeeperException.Code.OK) {
                         done.complete(true);

@@ -170,9 +170,9 @@ public final class EnsembleServer extends QuorumPeerMain {
         close();
         try {
             Waits.get(running);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
+        } catch (ExecutionException _) {
             // A failed start was reported by isServing().
         } catch (TimeoutException e) {
             throw new IllegalStateException("The ZooKeeper server at " + address + " did not stop", e);

@@ -139,7 +139,7 @@ public final class ZabCluster implements Cluster, Broker {
     }
 
     private void reportFailure(CompletableFuture<?> future, QueueListener listener) {
-        var unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((_, failure) -> {
             if (failure != null && !closed) {
                 listener.onFailure(failure);
             }

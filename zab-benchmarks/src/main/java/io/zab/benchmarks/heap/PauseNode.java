@@ -40,7 +40,7 @@ public final class PauseNode {
 
     /** The arguments are the form, the number of entries, the number of rounds and the data directory. */
     public static void main(String[] args) throws Exception {
-        ChildJvm.listenToParent(request -> {});
+        ChildJvm.listenToParent(_ -> {});
         new PauseNode(Form.valueOf(args[0]), Integer.parseInt(args[1]))
                 .run(Integer.parseInt(args[2]), Path.of(args[3]));
     }

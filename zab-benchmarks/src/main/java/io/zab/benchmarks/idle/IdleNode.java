@@ -28,7 +28,7 @@ public final class IdleNode {
 
     private static void run(String id, String directory, String peers) throws Exception {
         Semaphore steps = new Semaphore(0);
-        ChildJvm.listenToParent(line -> steps.release());
+        ChildJvm.listenToParent(_ -> steps.release());
         Zab zab = peers.isEmpty() ? Zab.standalone(Path.of(directory)) : join(id, directory, peers);
         zab.node().awaitReady(Waits.LIMIT);
         ChildJvm.reply("ready");
@@ -36,11 +36,10 @@ public final class IdleNode {
         steps.acquire();
         ChildJvm.reply(footprint());
         Hold hold = Waits.get(zab.lock("lock-" + id).acquire());
-        var unusedRunner =
-                zab.job("hourly", Schedule.every(Duration.ofHours(1))).run(run -> {});
+        var _ = zab.job("hourly", Schedule.every(Duration.ofHours(1))).run(_ -> {});
         Semaphore consumed = new Semaphore(0);
         var queue = zab.queue("queue-" + id, Codec.strings());
-        var unusedConsumer = queue.consume(1, message -> consumed.release());
+        var _ = queue.consume(1, _ -> consumed.release());
         ChildJvm.reply("in use");
 
         steps.acquire();

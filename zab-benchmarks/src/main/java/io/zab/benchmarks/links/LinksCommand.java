@@ -91,7 +91,7 @@ public final class LinksCommand extends Subcommand {
     /** The clusters of a group start together, so that no JVM starts while another cluster is measured. */
     private LinksTable measure(LinkTrial.Plan plan, Path switchProgram, DataDirectory data, Runner runner) {
         LinksTable table = new LinksTable(plan.grace().plus(plan.measured()));
-        var turns = Runner.turns(rows, row -> systems, repetitions);
+        var turns = Runner.turns(rows, _ -> systems, repetitions);
         for (int first = 0; first < turns.size(); first += parallel) {
             var group = turns.subList(first, Math.min(first + parallel, turns.size()));
             runner.log("clusters " + (first + 1) + " to " + (first + group.size()) + " of " + turns.size(), "starting");

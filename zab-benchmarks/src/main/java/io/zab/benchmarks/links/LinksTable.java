@@ -26,8 +26,7 @@ final class LinksTable {
     }
 
     void add(LinkFault row, Product system, LinkTrial.Result result) {
-        results.computeIfAbsent(new Cell(row, system), cell -> new ArrayList<>())
-                .add(result);
+        results.computeIfAbsent(new Cell(row, system), _ -> new ArrayList<>()).add(result);
     }
 
     /** Describes one trial for a line of progress. */

@@ -75,7 +75,7 @@ public final class Load {
     private void chain(int client, Async operation) {
         long start = System.nanoTime();
         try {
-            var unused = operation.start(client).whenComplete((result, failure) -> {
+            var _ = operation.start(client).whenComplete((_, failure) -> {
                 if (failure != null) {
                     finished.completeExceptionally(failure);
                 } else if (recordAndContinue(start)) {
@@ -105,7 +105,7 @@ public final class Load {
     private Sample await() throws Exception {
         try {
             finished.get(until - System.nanoTime() + Waits.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new TimeoutException(running + " operations were still incomplete " + Waits.LIMIT.toSeconds()
                     + " s after the measured time");
         }

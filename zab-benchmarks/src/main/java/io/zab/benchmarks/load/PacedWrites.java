@@ -49,7 +49,7 @@ public final class PacedWrites {
     /** Starts the load on a daemon thread. */
     public static PacedWrites start(Operation operation) {
         PacedWrites writes = new PacedWrites(Span.now());
-        var unused = Waits.inThread("paced-writes", () -> writes.run(operation));
+        var _ = Waits.inThread("paced-writes", () -> writes.run(operation));
         return writes;
     }
 
@@ -60,10 +60,10 @@ public final class PacedWrites {
             }
             int index = write;
             try {
-                var unused = operation
+                var _ = operation
                         .start(new byte[write % PER_SECOND == 0 ? LARGE_BYTES : SMALL_BYTES])
-                        .whenComplete((result, failure) -> record(index, failure == null, Span.now()));
-            } catch (Exception e) {
+                        .whenComplete((_, failure) -> record(index, failure == null, Span.now()));
+            } catch (Exception _) {
                 record(index, false, Span.now());
             }
         }

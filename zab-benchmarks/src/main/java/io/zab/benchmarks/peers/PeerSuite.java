@@ -72,7 +72,7 @@ record PeerSuite(
             }
             List<Sample> own = new ArrayList<>();
             List<Sample> other = new ArrayList<>();
-            for (var turn : Runner.turns(List.of(row), each -> List.of(ours, theirs), repetitions)) {
+            for (var turn : Runner.turns(List.of(row), _ -> List.of(ours, theirs), repetitions)) {
                 (turn.system().equals(ours) ? own : other).add(measure(row, turn.system(), timing));
             }
             report.add(row.label, own, other);

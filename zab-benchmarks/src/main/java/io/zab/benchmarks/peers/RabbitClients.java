@@ -108,14 +108,14 @@ final class RabbitClients implements Broker, AutoCloseable {
         for (Connection connection : connections.subList(0, consumerNodes)) {
             Channel channel = connection.createChannel();
             consumerChannels.add(channel);
-            subscribe(channel, PREFETCH, (tag, delivery) -> {
+            subscribe(channel, PREFETCH, (_, delivery) -> {
                 channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
                 CompletableFuture<Boolean> confirm =
                         confirms.remove(delivery.getProperties().getMessageId());
                 if (confirm == null) {
                     listener.onFailure(new IllegalStateException("A message was delivered more than once"));
                 } else {
-                    var unused = confirm.thenRun(() -> listener.onAcknowledged(delivery.getBody()));
+                    var _ = confirm.thenRun(() -> listener.onAcknowledged(delivery.getBody()));
                 }
             });
         }
@@ -124,7 +124,7 @@ final class RabbitClients implements Broker, AutoCloseable {
             String id = Long.toString(ids.incrementAndGet());
             CompletableFuture<Boolean> confirm = new CompletableFuture<>();
             confirms.put(id, confirm);
-            var unused = confirm.exceptionally(failure -> {
+            var _ = confirm.exceptionally(failure -> {
                 listener.onFailure(failure);
                 return false;
             });
@@ -134,7 +134,7 @@ final class RabbitClients implements Broker, AutoCloseable {
 
     private static void subscribe(Channel channel, int unacknowledged, DeliverCallback callback) throws IOException {
         channel.basicQos(unacknowledged);
-        channel.basicConsume(QUEUE, false, callback, tag -> {});
+        channel.basicConsume(QUEUE, false, callback, _ -> {});
     }
 
     @Override
@@ -149,7 +149,7 @@ final class RabbitClients implements Broker, AutoCloseable {
         Channel channel = connections.getFirst().createChannel();
         Object handling = new Object();
         // RabbitMQ's count includes the message that is being handled.
-        subscribe(channel, prefetch ? PREFETCH : 1, (tag, delivery) -> {
+        subscribe(channel, prefetch ? PREFETCH : 1, (_, delivery) -> {
             synchronized (handling) {
                 handler.accept(delivery.getBody());
                 channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);

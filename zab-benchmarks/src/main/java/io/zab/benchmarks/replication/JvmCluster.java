@@ -36,7 +36,7 @@ public final class JvmCluster implements AutoCloseable {
         List<String> options = new ArrayList<>(jvmOptions);
         options.add("-D" + VoterJvm.TYPED_PROPERTY + "=" + (workload == Workload.TYPED));
         options.add("-D" + VoterJvm.MOUNT_PROPERTY + "=" + workload.usesMount());
-        return start(layout, workload.hasJvmPerVoter() ? workload.voters() : 1, jvm -> List.of(), options);
+        return start(layout, workload.hasJvmPerVoter() ? workload.voters() : 1, _ -> List.of(), options);
     }
 
     /** Starts the JVMs together, each through its launcher, and then the voters one after the other. */

@@ -105,7 +105,7 @@ final class ScaleRun {
                 .withObservers(ports.subList(firstObserverPort, ports.size()));
         List<String> voterOptions = new ArrayList<>(plan.jvmOptions());
         voterOptions.add("-D" + VoterJvm.DYNAMIC_PROPERTY + "=true");
-        try (JvmCluster voters = JvmCluster.start(layout, VOTERS, jvm -> List.of(), voterOptions);
+        try (JvmCluster voters = JvmCluster.start(layout, VOTERS, _ -> List.of(), voterOptions);
                 ObserverJvms observers = ObserverJvms.start(layout, placement, plan.jvmOptions())) {
             return new ScaleRun(voters, observers, plan, subject).run(progress, beforeKills);
         }

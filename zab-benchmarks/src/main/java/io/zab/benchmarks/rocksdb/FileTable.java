@@ -41,7 +41,7 @@ final class FileTable extends OnDiskTable implements TypedOnDiskStateMachine<byt
             try (Checkpoint links = Checkpoint.create(database())) {
                 links.createCheckpoint(target.toString());
             }
-            return wanted -> exports.incrementAndGet();
+            return _ -> exports.incrementAndGet();
         });
     }
 

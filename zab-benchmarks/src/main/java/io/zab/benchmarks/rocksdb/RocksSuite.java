@@ -76,7 +76,7 @@ final class RocksSuite {
             }
             List<Double> byRows = new ArrayList<>();
             List<Double> byFiles = new ArrayList<>();
-            for (var turn : Runner.turns(List.of(root), any -> List.of(rows, files), turns)) {
+            for (var turn : Runner.turns(List.of(root), _ -> List.of(rows, files), turns)) {
                 boolean copiesRows = turn.system().equals(rows);
                 purgeLog(turn.system());
                 (copiesRows ? byRows : byFiles)
@@ -192,7 +192,7 @@ final class RocksSuite {
             throws Exception {
         String label = inFlight + " in flight at " + (atLeader ? "the leader" : "a follower");
         // Each turn loads both clusters, so that their states keep the same size.
-        warmUp.run(label, any -> (rate(cluster, rows, inFlight, atLeader) + rate(plain, rows, inFlight, atLeader)) / 2);
+        warmUp.run(label, _ -> (rate(cluster, rows, inFlight, atLeader) + rate(plain, rows, inFlight, atLeader)) / 2);
         List<Turn> warm = new ArrayList<>();
         for (int turn = 0; turn < turns; turn++) {
             // The order alternates, so that a drift of the machine's speed favours neither cluster.
@@ -264,7 +264,7 @@ final class RocksSuite {
     /** Returns a node's complete snapshot files. A received one gets this name once it is durable and verified. */
     private static List<File> snapshots(TableCluster cluster, int id) {
         File folder = cluster.directory(id).resolve("snapshots").toFile();
-        File[] files = folder.listFiles((parent, name) -> name.endsWith(".snap"));
+        File[] files = folder.listFiles((_, name) -> name.endsWith(".snap"));
         return List.of(Objects.requireNonNullElse(files, new File[0]));
     }
 
@@ -273,7 +273,7 @@ final class RocksSuite {
     }
 
     private void add(String measurement, Number value) {
-        figures.computeIfAbsent(measurement, any -> new ArrayList<>()).add(value.doubleValue());
+        figures.computeIfAbsent(measurement, _ -> new ArrayList<>()).add(value.doubleValue());
         runner.log(measurement, Figures.number(value.doubleValue()));
     }
 

@@ -88,7 +88,7 @@ final class KeyValues extends SqliteStateMachine<KeyValues.Change, Integer> {
 
     /** Returns the lookups per second. Each obtains a connection. */
     static double lookUp(DataSource source, int callers, Duration duration) throws Exception {
-        return Callers.measure(callers, duration, caller -> {
+        return Callers.measure(callers, duration, _ -> {
             try (Connection db = source.getConnection();
                     PreparedStatement select = db.prepareStatement(SELECT)) {
                 readRandomRow(select);

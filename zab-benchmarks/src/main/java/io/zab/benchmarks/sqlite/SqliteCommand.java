@@ -86,8 +86,8 @@ public final class SqliteCommand extends Subcommand {
                 cluster.start();
                 cluster.fill(mib);
             }
-            Series byFiles = new Series("Seconds by files", any -> files.catchUp());
-            Series byRows = new Series("Seconds by rows", any -> rows.catchUp());
+            Series byFiles = new Series("Seconds by files", _ -> files.catchUp());
+            Series byRows = new Series("Seconds by rows", _ -> rows.catchUp());
             takeTurns(List.of(byFiles, byRows), runner);
             compare(table, "Empty node, seconds; beside a copy by rows", byFiles, byRows);
             return table;

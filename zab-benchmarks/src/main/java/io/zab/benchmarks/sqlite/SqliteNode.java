@@ -95,14 +95,14 @@ public final class SqliteNode {
             case "linearizable" -> KeyValues.lookUp(Sqlite.dataSource(values), callers, duration);
             case "local" -> KeyValues.lookUp(Sqlite.localDataSource(values), callers, duration);
             case "failing" ->
-                Callers.measure(callers, duration, caller -> {
+                Callers.measure(callers, duration, _ -> {
                     if (ThreadLocalRandom.current().nextInt(10) == 0) {
                         fail();
                     } else {
                         put();
                     }
                 });
-            default -> Callers.measure(callers, duration, caller -> put());
+            default -> Callers.measure(callers, duration, _ -> put());
         };
     }
 
@@ -113,7 +113,7 @@ public final class SqliteNode {
 
     private void fail() throws Exception {
         Throwable failure =
-                Waits.get(values.propose(new KeyValues.Fail(), Waits.LIMIT).handle((result, thrown) -> thrown));
+                Waits.get(values.propose(new KeyValues.Fail(), Waits.LIMIT).handle((_, thrown) -> thrown));
         if (!(failure instanceof CommandRejectedException)) {
             throw new IllegalStateException("A command that throws on all nodes was not rejected", failure);
         }

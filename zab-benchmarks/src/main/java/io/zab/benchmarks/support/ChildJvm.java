@@ -53,7 +53,7 @@ public final class ChildJvm implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         requests = process.outputWriter(StandardCharsets.UTF_8);
-        var unused = Waits.inThread("child-output", this::readOutput);
+        var _ = Waits.inThread("child-output", this::readOutput);
     }
 
     private boolean readOutput() throws IOException {
@@ -97,7 +97,7 @@ public final class ChildJvm implements AutoCloseable {
     /** Returns the time at which the operating system reports the end of the process. */
     public Future<Instant> endTime() {
         CompletableFuture<Process> ended = process.onExit();
-        return ended.thenApply(unused -> Instant.now());
+        return ended.thenApply(_ -> Instant.now());
     }
 
     /** Sends SIGKILL. Unlike {@link Process#destroyForcibly()}, it leaves the process's standard input open. */
@@ -138,7 +138,7 @@ public final class ChildJvm implements AutoCloseable {
 
     /** In the child, passes the parent's requests to a consumer that must not block. Halts when the parent ends. */
     public static void listenToParent(Consumer<String> consumer) {
-        var unused = Waits.inThread("parent-watch", () -> {
+        var _ = Waits.inThread("parent-watch", () -> {
             try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
                 input.lines().forEach(consumer);
                 return true;

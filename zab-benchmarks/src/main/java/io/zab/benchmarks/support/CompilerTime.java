@@ -30,7 +30,7 @@ final class CompilerTime {
                             Long.valueOf(Files.readString(thread.resolve("schedstat"))
                                     .split(" ", 2)[0]));
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The thread has ended.
             }
         }

@@ -70,7 +70,7 @@ public final class Daemons implements AutoCloseable {
             }
             try (Socket socket = new Socket(Loopback.HOST, port)) {
                 return socket.isConnected();
-            } catch (IOException notListening) {
+            } catch (IOException _) {
                 return false;
             }
         });

@@ -65,7 +65,7 @@ public final class NetworkDelay {
         if (RELAYED.add(port)) {
             try {
                 ServerSocket relay = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
-                var unused = Waits.inThread("relay", () -> accept(relay));
+                var _ = Waits.inThread("relay", () -> accept(relay));
             } catch (IOException e) {
                 throw new UncheckedIOException("The relay cannot listen on port " + port, e);
             }
@@ -80,7 +80,7 @@ public final class NetworkDelay {
                 Socket server = new Socket(relay.getInetAddress(), relay.getLocalPort() + PORT_OFFSET);
                 forward(caller, server);
                 forward(server, caller);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 caller.close(); // The server is not listening.
             }
         }
@@ -90,7 +90,7 @@ public final class NetworkDelay {
     private static void forward(Socket from, Socket to) {
         long delay = oneWayNanos();
         BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(1_024);
-        var unusedReader = Waits.inThread("relay-reader", () -> {
+        var _ = Waits.inThread("relay-reader", () -> {
             byte[] buffer = new byte[64 * 1024];
             try {
                 int length;
@@ -102,7 +102,7 @@ public final class NetworkDelay {
                 chunks.put(new Chunk(new byte[0], System.nanoTime() + delay));
             }
         });
-        var unusedWriter = Waits.inThread("relay-writer", () -> {
+        var _ = Waits.inThread("relay-writer", () -> {
             try (from;
                     to) {
                 to.setTcpNoDelay(true);

@@ -46,7 +46,7 @@ public final class Runner {
 
     /** Runs a step, and logs its failure. */
     public void attempt(String subject, Step step) {
-        attempt(subject, step, failure -> {});
+        attempt(subject, step, _ -> {});
     }
 
     /** Runs a step, and also passes its failure to {@code onFailure}. */

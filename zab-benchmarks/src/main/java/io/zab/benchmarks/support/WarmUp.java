@@ -80,7 +80,7 @@ public final class WarmUp {
     private double rateOf(Turn turn) throws Exception {
         try {
             return turn.rate(new Timing(Duration.ZERO, Collections.min(List.of(turnLength, limit))));
-        } catch (EmptySampleException e) {
+        } catch (EmptySampleException _) {
             return 0;
         }
     }

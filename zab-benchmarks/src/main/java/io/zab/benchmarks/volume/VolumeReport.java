@@ -29,8 +29,8 @@ final class VolumeReport {
         double limit = row.hardware(hardware).limitMillis();
         Figure figure = new Figure(
                 meanMillis(turn.writes()) / limit, percentileMillis(turn.writes(), 99) / limit, turn.syncsPerWrite());
-        figures.computeIfAbsent(row, unused -> new EnumMap<>(Product.class))
-                .computeIfAbsent(system, unused -> new ArrayList<>())
+        figures.computeIfAbsent(row, _ -> new EnumMap<>(Product.class))
+                .computeIfAbsent(system, _ -> new ArrayList<>())
                 .add(figure);
     }
 

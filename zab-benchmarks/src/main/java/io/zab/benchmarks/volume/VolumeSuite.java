@@ -58,7 +58,7 @@ final class VolumeSuite {
                 });
             }
             for (Runner.Turn<VolumeRow, Product> turn :
-                    Runner.turns(compared, row -> List.copyOf(clusters.keySet()), plan.repetitions())) {
+                    Runner.turns(compared, _ -> List.copyOf(clusters.keySet()), plan.repetitions())) {
                 measure(turn.row(), turn.system(), Objects.requireNonNull(clusters.get(turn.system())));
             }
             ModelledCluster zab = clusters.get(Product.ZAB);

@@ -26,7 +26,7 @@ final class MessageCounter {
     /** A proxy also passes on the default methods, which a handwritten wrapper would silently miss. */
     private <T> T wrap(Class<T> type, T target) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     for (int i = 0; arguments != null && i < arguments.length; i++) {
                         if (arguments[i] instanceof LinkListener listener) {
                             arguments[i] = wrap(LinkListener.class, listener);

@@ -102,7 +102,7 @@ final class RatisVoter implements Voter {
                 .setType(RaftClientRequest.writeRequestType())
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(payload)))
                 .build();
-        var unused = server.submitClientRequestAsync(request).whenComplete((answer, failure) -> {
+        var _ = server.submitClientRequestAsync(request).whenComplete((answer, failure) -> {
             if (failure == null && answer.isSuccess()) {
                 reply.succeeded(term);
             } else {

@@ -23,7 +23,7 @@ interface Voter {
 
         /** Reports the outcome of a future. */
         default void completeWith(CompletableFuture<?> outcome, long epoch) {
-            var unused = outcome.whenComplete((result, failure) -> {
+            var _ = outcome.whenComplete((_, failure) -> {
                 if (failure == null) {
                     succeeded(epoch);
                 } else {

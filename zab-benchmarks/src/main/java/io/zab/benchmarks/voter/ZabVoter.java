@@ -93,7 +93,7 @@ final class ZabVoter implements Voter {
         }
         return status.roleChanges().stream()
                 .filter(change -> change.reason() == Reason.REFUSED_BY_LEADER)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(refusal -> status.notReadyReason() + ". Its last rejection was: " + refusal.detail())
                 .orElseGet(status::notReadyReason);
     }
@@ -118,7 +118,7 @@ final class ZabVoter implements Voter {
             reply.completeWith(payloads.propose(payload), 0);
             return;
         }
-        var unused = node.propose(payload).whenComplete((applied, failure) -> {
+        var _ = node.propose(payload).whenComplete((applied, failure) -> {
             if (failure == null) {
                 reply.succeeded(applied.zxid().epoch());
             } else {

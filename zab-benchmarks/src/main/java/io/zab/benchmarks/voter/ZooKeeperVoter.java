@@ -57,7 +57,7 @@ final class ZooKeeperVoter implements Voter {
         server = new EnsembleServer(index, hosts, ports, layout.path(), TICK_MILLIS, observerKeys(observer, layout));
         seats = new ZooKeeperSeats(server.address());
         if (observer) {
-            var unused = Waits.inThread("purge", () -> ZooKeeperLogs.keepPurging(server.dataDirectory()));
+            var _ = Waits.inThread("purge", () -> ZooKeeperLogs.keepPurging(server.dataDirectory()));
         }
     }
 
@@ -100,18 +100,18 @@ final class ZooKeeperVoter implements Voter {
     @Override
     public void connect() throws IOException, InterruptedException, KeeperException {
         ZooKeeper previous = session;
-        ZooKeeper opened = new ZooKeeper(server.address(), SESSION_MILLIS, event -> {});
+        ZooKeeper opened = new ZooKeeper(server.address(), SESSION_MILLIS, _ -> {});
         if (previous == null) {
             try {
                 opened.create(PATH, new byte[Long.BYTES], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-            } catch (KeeperException.NodeExistsException e) {
+            } catch (KeeperException.NodeExistsException _) {
                 // The client of another voter has created it.
             } catch (KeeperException e) {
                 opened.close();
                 throw e;
             }
         } else {
-            var unused = Waits.inThread("close-session", () -> previous.close(SESSION_MILLIS));
+            var _ = Waits.inThread("close-session", () -> previous.close(SESSION_MILLIS));
         }
         session = opened;
     }
@@ -123,7 +123,7 @@ final class ZooKeeperVoter implements Voter {
                         PATH,
                         payload,
                         -1,
-                        (code, path, context, stat) -> {
+                        (code, path, _, stat) -> {
                             if (code == Code.OK.intValue()) {
                                 reply.succeeded(ZxidUtils.getEpochFromZxid(stat.getMzxid()));
                             } else {
@@ -149,7 +149,7 @@ final class ZooKeeperVoter implements Voter {
                 .getData(
                         PATH,
                         false,
-                        (code, path, context, data, stat) -> {
+                        (code, path, _, _, _) -> {
                             if (code == Code.OK.intValue()) {
                                 reply.succeeded(0);
                             } else {

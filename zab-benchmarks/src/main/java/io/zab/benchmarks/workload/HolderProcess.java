@@ -52,7 +52,7 @@ public final class HolderProcess implements AutoCloseable {
 
     /** Runs the child process. */
     public static void main(String[] arguments) throws Exception {
-        ChildJvm.listenToParent(request -> {});
+        ChildJvm.listenToParent(_ -> {});
         Cluster.Mutex mutex = arguments[0].equals("zab")
                 ? joinZab(arguments[1], Path.of(arguments[2]), PeerId.of(Integer.parseInt(arguments[3])))
                 : CuratorCluster.mutex(CuratorCluster.connect(arguments[1], CURATOR_SESSION), LOCK);

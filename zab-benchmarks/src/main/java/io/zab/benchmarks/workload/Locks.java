@@ -26,7 +26,7 @@ public final class Locks {
                 .mapToObj(node -> cluster.mutex(node, "lock"))
                 .toList();
         AtomicInteger turn = new AtomicInteger();
-        return Load.blocking(1, timing, client -> {
+        return Load.blocking(1, timing, _ -> {
             Cluster.Mutex mutex = handles.get(turn.getAndIncrement() % Cluster.NODES);
             mutex.lock();
             mutex.unlock();
@@ -36,7 +36,7 @@ public final class Locks {
     /** Measures one client at a follower. */
     public static Sample atFollower(LockService cluster, Timing timing) throws Exception {
         Cluster.Mutex mutex = cluster.mutex(1, "lock");
-        return Load.blocking(1, timing, client -> {
+        return Load.blocking(1, timing, _ -> {
             mutex.lock();
             mutex.unlock();
         });
@@ -44,7 +44,7 @@ public final class Locks {
 
     /** Measures clients that contend for one lock. */
     public static Sample contended(LockService cluster, int clients, Timing timing) throws Exception {
-        return contended(handles(cluster, clients, client -> "lock"), timing);
+        return contended(handles(cluster, clients, _ -> "lock"), timing);
     }
 
     /** Measures one client for each of these handles of one lock. */

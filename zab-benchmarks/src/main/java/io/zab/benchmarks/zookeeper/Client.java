@@ -71,7 +71,7 @@ final class Client implements AutoCloseable {
     public void close() {
         try {
             zk.close();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

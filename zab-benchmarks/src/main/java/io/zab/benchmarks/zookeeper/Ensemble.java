@@ -144,9 +144,9 @@ final class Ensemble implements AutoCloseable {
             try (jvm) {
                 jvm.send(ServerHost.Request.EXIT.name());
                 Waits.get(jvm.endTime());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-            } catch (IOException | ExecutionException | TimeoutException e) {
+            } catch (IOException | ExecutionException | TimeoutException _) {
                 // The JVM had ended already, or has been killed now.
             }
         }

@@ -87,7 +87,7 @@ final class Failover {
                 Stat stat = client.zk().setData(node.path(), payload, -1);
                 node.onWrite(stat.getVersion());
                 return stat.getMzxid();
-            } catch (KeeperException.ConnectionLossException e) {
+            } catch (KeeperException.ConnectionLossException _) {
                 node.onUncertainWrite();
             }
         }

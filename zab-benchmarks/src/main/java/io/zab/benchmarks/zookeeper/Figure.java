@@ -12,7 +12,7 @@ record Figure(String label, boolean higherIsBetter, double value) {
         double perSecond;
         try {
             perSecond = load.call().rate();
-        } catch (EmptySampleException e) {
+        } catch (EmptySampleException _) {
             perSecond = 0;
         }
         return new Figure(label + ", per second", true, perSecond);

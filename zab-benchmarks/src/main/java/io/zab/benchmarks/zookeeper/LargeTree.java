@@ -63,7 +63,7 @@ final class LargeTree {
                         .mapToObj(i -> Op.create(path(i), data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                         .toList();
                 CompletableFuture<Integer> reply = new CompletableFuture<>();
-                client.zk().multi(creates, (code, path, context, results) -> reply.complete(code), null);
+                client.zk().multi(creates, (code, _, _, _) -> reply.complete(code), null);
                 replies.add(reply);
                 if (replies.size() == MULTIS_IN_FLIGHT) {
                     requireSuccess(replies.remove(0));
@@ -144,7 +144,7 @@ final class LargeTree {
             session.sendClose();
             session.awaitReply();
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

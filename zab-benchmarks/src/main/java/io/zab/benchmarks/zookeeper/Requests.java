@@ -63,7 +63,7 @@ final class Requests implements AutoCloseable {
                         node.path(),
                         payload,
                         -1,
-                        (code, path, context, stat) -> complete(done, code, () -> node.onWrite(stat.getVersion())),
+                        (code, _, _, stat) -> complete(done, code, () -> node.onWrite(stat.getVersion())),
                         null);
         return done;
     }
@@ -75,7 +75,7 @@ final class Requests implements AutoCloseable {
                 .getData(
                         node.path(),
                         false,
-                        (code, path, context, data, stat) -> complete(done, code, () -> {
+                        (code, path, _, data, stat) -> complete(done, code, () -> {
                             node.onRead(stat.getVersion());
                             if (!Arrays.equals(data, payload)) {
                                 throw new IllegalStateException(path + " has other data than was written");

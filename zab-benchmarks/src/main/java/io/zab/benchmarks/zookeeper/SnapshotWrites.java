@@ -88,7 +88,7 @@ final class SnapshotWrites {
 
     private void write(int caller) {
         long start = Span.now();
-        var unused = requests.write(caller).whenComplete((result, failure) -> {
+        var _ = requests.write(caller).whenComplete((_, failure) -> {
             if (failure != null) {
                 drained.completeExceptionally(failure);
                 return;

@@ -69,14 +69,14 @@ final class ZookeeperSuite {
                 for (Ensemble ensemble : ensembles) {
                     results.attempt("the warm-up", ensemble.system(), () -> warmUp(row, ensemble));
                 }
-                for (var turn : Runner.turns(List.of(row), each -> ensembles, settings.repetitions())) {
+                for (var turn : Runner.turns(List.of(row), _ -> ensembles, settings.repetitions())) {
                     record(row, turn.system(), () -> List.of(measureLoad(row, turn.system(), timing)));
                 }
             }
             for (Ensemble ensemble : ensembles) {
                 record(Row.IDLE, ensemble, () -> IdleSessions.measure(ensemble, settings.sessions(), settings.idle()));
             }
-            for (var turn : Runner.turns(List.of(Row.FAILOVER), row -> ensembles, settings.repetitions())) {
+            for (var turn : Runner.turns(List.of(Row.FAILOVER), _ -> ensembles, settings.repetitions())) {
                 record(turn.row(), turn.system(), () -> Failover.measure(turn.system(), settings.measured()));
             }
             return true;

@@ -85,11 +85,7 @@ class LinksCommandTest {
 
         assertThat(status).as(err.toString()).isZero();
         assertThat(directory).isEmptyDirectory();
-        return out.toString()
-                .lines()
-                .reduce((first, last) -> last)
-                .orElseThrow()
-                .split("\\|", -1);
+        return out.toString().lines().reduce((_, last) -> last).orElseThrow().split("\\|", -1);
     }
 
     private int run(String options) {

@@ -142,10 +142,10 @@ public final class LockHolder {
                         !hold.lost().isDone());
             case BULK -> {
                 bulk = Boolean.parseBoolean(argument);
-                var unused = Waits.inThread("bulk", this::writeInBulk);
+                var _ = Waits.inThread("bulk", this::writeInBulk);
                 yield true;
             }
-            case LEAD -> Waits.get(node.moveLeadership(node.status().id()).handle((done, failure) -> failure == null));
+            case LEAD -> Waits.get(node.moveLeadership(node.status().id()).handle((_, failure) -> failure == null));
             case ADD_VOTER -> change(VoterChange.create().add(Integer.parseInt(argument)));
             case REMOVE_VOTER -> change(VoterChange.create().remove(Integer.parseInt(argument)));
         };
@@ -190,7 +190,7 @@ public final class LockHolder {
     private boolean writeInBulk() throws Exception {
         Semaphore permits = new Semaphore(BULK_IN_FLIGHT);
         while (bulk && permits.tryAcquire(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-            var unused = write.start(new byte[BULK_BYTES]).whenComplete((result, failure) -> permits.release());
+            var _ = write.start(new byte[BULK_BYTES]).whenComplete((_, _) -> permits.release());
         }
         return true;
     }

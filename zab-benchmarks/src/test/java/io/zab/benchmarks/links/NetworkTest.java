@@ -100,7 +100,7 @@ class NetworkTest {
                     socket.receive(packet);
                     millis.accept((System.nanoTime() - start) / 1_000_000);
                 }
-            } catch (SocketTimeoutException e) {
+            } catch (SocketTimeoutException _) {
                 // The others are lost.
             }
             return new Echo((int) millis.getCount(), millis.getMin(), millis.getMax());

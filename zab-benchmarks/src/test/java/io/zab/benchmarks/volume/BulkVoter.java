@@ -121,10 +121,10 @@ public final class BulkVoter {
                 yield true;
             }
             case END_WATCH -> bystander.finish();
-            case IMPORT -> writeAll(384, 128, i -> heap.propose(new byte[256 << 10]));
+            case IMPORT -> writeAll(384, 128, _ -> heap.propose(new byte[256 << 10]));
             case PASS_SNAPSHOT_INTERVAL -> {
                 Waits.get(heap.propose(PayloadCounter.resize(SNAPSHOT_MIB)));
-                yield writeAll(100_000, 2_000, i -> heap.propose(new byte[8]));
+                yield writeAll(100_000, 2_000, _ -> heap.propose(new byte[8]));
             }
             case AWAIT_SNAPSHOT ->
                 Waits.untilPresent(

@@ -27,7 +27,7 @@ final class Bystander {
         this.node = node;
         hold = Waits.get(recipes.lock(UUID.randomUUID().toString()).acquire());
         epoch = node.status().epoch();
-        var unused = timer.scheduleAtFixedRate(() -> writes.add(write.get()), 0, 200, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleAtFixedRate(() -> writes.add(write.get()), 0, 200, TimeUnit.MILLISECONDS);
     }
 
     /** Waits for the outcome of ten writes that begin from now on. */
@@ -45,7 +45,7 @@ final class Bystander {
         Waits.until("the writer has stopped", timer::isTerminated);
         Set<String> harm = new LinkedHashSet<>();
         for (CompletableFuture<?> write : writes) {
-            Throwable failure = Waits.get(write.handle((result, thrown) -> thrown));
+            Throwable failure = Waits.get(write.handle((_, thrown) -> thrown));
             if (failure != null) {
                 harm.add("a write failed with " + failure.getClass().getSimpleName());
             }

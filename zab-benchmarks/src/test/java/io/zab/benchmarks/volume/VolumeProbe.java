@@ -91,7 +91,7 @@ public final class VolumeProbe {
                 case DIRECTORY -> sync(path.getParent());
                 case LARGE_IN_BACKGROUND -> {
                     Path large = Path.of(path + ".large");
-                    var unused = Waits.inThread("large", () -> sync(Files.write(large, new byte[96 * MIB])));
+                    var _ = Waits.inThread("large", () -> sync(Files.write(large, new byte[96 * MIB])));
                 }
                 case ECHO -> echo(port);
             }

@@ -34,8 +34,8 @@ class ChecksTest {
     void messageThatIsConsumedTwiceFailsTheMeasurement() throws Exception {
         Messages messages = new Messages(16);
 
-        var unused = messages.send(
-                (node, message) -> {
+        var _ = messages.send(
+                (_, message) -> {
                     messages.onAcknowledged(message);
                     messages.onAcknowledged(message);
                 },

@@ -128,7 +128,7 @@ final class Activations {
 
     void advance(PeerStatus status, long now) {
         if (!status.ready()) {
-            linkedAtNanos.replaceAll((peer, earlier) -> now);
+            linkedAtNanos.replaceAll((_, _) -> now);
         }
         requests.advance(status, () -> awaitedObservers(status.members(), now), held.keySet(), now, effects);
         if (!settled) {

@@ -179,7 +179,7 @@ public sealed interface CheckRecord extends Announcement {
                 case 22 -> new Probed(zxid(in), in.getLong());
                 default -> null;
             };
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
             return null;
         }
     }

@@ -45,7 +45,7 @@ final class VoterCandidates {
     }
 
     void onAnnouncement(PeerId peer, Announcement announcement) {
-        Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, any -> new LinkedHashMap<>());
+        Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, _ -> new LinkedHashMap<>());
         if (announcement instanceof Announcement.OfMount theirs
                 && own.stream().anyMatch(each -> each.id() == theirs.mount().id())) {
             machines.put(theirs.mount().id(), theirs.mount());

@@ -40,7 +40,7 @@ public final class PendingLogReads {
     }
 
     public void submitIgnoringResult(ReadOp operation) {
-        submit(operation, result -> {});
+        submit(operation, _ -> {});
     }
 
     public void complete(long id, ReadResult result) {

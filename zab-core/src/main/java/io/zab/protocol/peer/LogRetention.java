@@ -61,7 +61,7 @@ final class LogRetention {
         voters.keySet().retainAll(members);
         for (PeerId peer : members) {
             if (!peer.equals(context.self)) {
-                advance(voters.computeIfAbsent(peer, id -> new Voter(recovered)), stored.get(peer), end);
+                advance(voters.computeIfAbsent(peer, _ -> new Voter(recovered)), stored.get(peer), end);
             }
         }
     }

@@ -57,7 +57,7 @@ final class Comparison {
 
     void add(PeerId node, Digest digest) {
         if (digest.position().equals(position)) {
-            digests.computeIfAbsent(new Subject(digest.id(), digest.mount(), digest.version()), any -> new TreeMap<>())
+            digests.computeIfAbsent(new Subject(digest.id(), digest.mount(), digest.version()), _ -> new TreeMap<>())
                     .put(node, digest);
             history.onDigest(digest, voters);
         }
@@ -278,7 +278,7 @@ final class Comparison {
 
     static List<List<PeerId>> sides(Map<PeerId, Digest> all, Function<Digest, Object> hash) {
         Map<Object, List<PeerId>> sides = new LinkedHashMap<>();
-        all.forEach((node, digest) -> sides.computeIfAbsent(hash.apply(digest), any -> new ArrayList<>())
+        all.forEach((node, digest) -> sides.computeIfAbsent(hash.apply(digest), _ -> new ArrayList<>())
                 .add(node));
         return List.copyOf(sides.values());
     }

@@ -143,6 +143,6 @@ final class FailureRound {
     }
 
     private Ballot ballotOf(PeerId voter) {
-        return ballots.computeIfAbsent(voter, any -> new Ballot());
+        return ballots.computeIfAbsent(voter, _ -> new Ballot());
     }
 }

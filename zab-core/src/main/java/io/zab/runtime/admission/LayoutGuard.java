@@ -120,12 +120,12 @@ public final class LayoutGuard {
         }
         Long previous = links.put(from, link);
         if (previous == null || previous != link) {
-            forget(from, (mount, theirs) -> theirs.link() != link);
+            forget(from, (_, theirs) -> theirs.link() != link);
         }
     }
 
     private void learn(PeerId from, long link, Note.Layout note) {
-        forget(from, (mount, theirs) -> mount == note.mount());
+        forget(from, (mount, _) -> mount == note.mount());
         Own mine = own.get(note.mount());
         if (mine == null || mine.compressed().equals(note.compressed())) {
             return;
@@ -133,7 +133,7 @@ public final class LayoutGuard {
         try {
             CodecLayout layout = decompress(note.compressed());
             if (!layout.equals(mine.layout())) {
-                SortedMap<PeerId, Theirs> peers = differing.computeIfAbsent(note.mount(), any -> new TreeMap<>());
+                SortedMap<PeerId, Theirs> peers = differing.computeIfAbsent(note.mount(), _ -> new TreeMap<>());
                 CodecLayout shared = peers.values().stream()
                         .map(Theirs::layout)
                         .filter(layout::equals)
@@ -149,13 +149,13 @@ public final class LayoutGuard {
     public void onLinkDown(PeerId peer, PeerMembers members) {
         if (!members.voters().contains(peer)) {
             links.remove(peer);
-            forget(peer, (mount, theirs) -> true);
+            forget(peer, (_, _) -> true);
         }
     }
 
     private void forget(PeerId peer, BiPredicate<Integer, Theirs> outdated) {
         differing.forEach((mount, peers) ->
-                peers.computeIfPresent(peer, (id, theirs) -> outdated.test(mount, theirs) ? null : theirs));
+                peers.computeIfPresent(peer, (_, theirs) -> outdated.test(mount, theirs) ? null : theirs));
         differing.values().removeIf(Map::isEmpty);
     }
 

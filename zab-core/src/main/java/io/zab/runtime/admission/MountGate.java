@@ -125,7 +125,7 @@ public final class MountGate {
                 || ((held.isEmpty() || !held.containsKey(proposal.mount())) && mayPass(proposal))) {
             pass(proposal, peer);
         } else {
-            held.computeIfAbsent(proposal.mount(), any -> new ArrayDeque<>()).add(proposal);
+            held.computeIfAbsent(proposal.mount(), _ -> new ArrayDeque<>()).add(proposal);
         }
     }
 
@@ -237,8 +237,8 @@ public final class MountGate {
         boolean checkDeadlines = now - expiredAtNanos >= EXPIRY_CHECK_NANOS;
         if (checkDeadlines) {
             expiredAtNanos = now;
-            delayed.removeIf(expiry(now, any -> "the node is saturated, and earlier proposals were still waiting"));
-            awaitingLayouts.removeIf(expiry(now, any -> "some voters have not confirmed which commands they can read"));
+            delayed.removeIf(expiry(now, _ -> "the node is saturated, and earlier proposals were still waiting"));
+            awaitingLayouts.removeIf(expiry(now, _ -> "some voters have not confirmed which commands they can read"));
         }
         while (!awaitingLayouts.isEmpty() && !awaitsLayouts(awaitingLayouts.getFirst())) {
             submitIfReadable(awaitingLayouts.removeFirst(), peer);

@@ -136,7 +136,7 @@ public final class StateMachineRunner {
         for (MountTable.Machine machine : machines.machines(true)) {
             if (machine.state() instanceof OnDiskState state) {
                 Snapshot check = capture(() -> group.add(state.integrityCheck()), false);
-                return unused -> check.writeTo(new DataOutputStream(new OutputStream() {
+                return _ -> check.writeTo(new DataOutputStream(new OutputStream() {
                     @Override
                     public void write(int progress) throws IOException {
                         wanted.run();
@@ -144,7 +144,7 @@ public final class StateMachineRunner {
                 }));
             }
         }
-        return out -> {};
+        return _ -> {};
     }
 
     /** Like {@link #copy}, for the node's own snapshot or checkpoint. */
@@ -167,7 +167,7 @@ public final class StateMachineRunner {
                                 + ". This test node stops. In production, its log would fill the disk. Fix snapshot()",
                         t);
             }
-            return out -> {
+            return _ -> {
                 throw new SnapshotFailure(t);
             };
         }

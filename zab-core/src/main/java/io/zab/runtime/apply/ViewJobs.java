@@ -106,7 +106,7 @@ public final class ViewJobs {
         try {
             job.thread = Threads.daemon(log.threadName("snapshot"), body);
             job.thread.start();
-        } catch (OutOfMemoryError noThread) {
+        } catch (OutOfMemoryError _) {
             job.thread = null;
             body.run(); // The tasks fail at their first check.
         }

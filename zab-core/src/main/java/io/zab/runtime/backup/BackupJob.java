@@ -235,7 +235,7 @@ final class BackupJob {
         while (true) {
             try {
                 return view.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 requireWanted();
             } catch (ExecutionException e) {
                 if (restarted && e.getCause() instanceof NotAppliedException) {

@@ -42,7 +42,7 @@ final class BackupViews implements AutoCloseable {
         boolean early = runner.hasIndependentViews();
         Snapshot state = early ? runner.copy(group, this::pipeDatabase) : runner.copy(group);
         Snapshot check = runner.integrityCheck(group, this::requireWanted);
-        Snapshot verdict = early ? pipe("backup-check", check, this::requireWanted, nanos -> {}) : check;
+        Snapshot verdict = early ? pipe("backup-check", check, this::requireWanted, _ -> {}) : check;
         Snapshot all = out -> {
             try (group) {
                 state.writeTo(out);
@@ -55,7 +55,7 @@ final class BackupViews implements AutoCloseable {
     /** This pipe is also full while another mount is written, so its own waits do not count. */
     Snapshot pipeDatabase(Snapshot database) {
         hasDatabase = true;
-        return pipe("backup-database", database, lowDisk.and(this::requireWanted), nanos -> {});
+        return pipe("backup-database", database, lowDisk.and(this::requireWanted), _ -> {});
     }
 
     Snapshot pipeToDisk(Snapshot all) {

@@ -35,14 +35,14 @@ public final class MountLoader {
         this.source = source;
         this.mount = mount;
         this.onDisk = OnDiskMachine.among(null, List.of(mount));
-        UnnamedMachine none = new UnnamedMachine(null, false, new SkippedState(() -> true, reason -> {}));
+        UnnamedMachine none = new UnnamedMachine(null, false, new SkippedState(() -> true, _ -> {}));
         this.machines = new MountTable(List.of(mount), none, active -> activeVersion = active.version());
-        this.replay = new OfflineReplay(machines, (action, thrown, lastResort) -> explain(thrown));
+        this.replay = new OfflineReplay(machines, (_, thrown, _) -> explain(thrown));
     }
 
     public static Zxid load(Path source, MountSpec mount, Consumer<IntUnaryOperator> beforeReplay) {
         MountLoader loader = new MountLoader(source, mount);
-        beforeReplay.accept(id -> loader.activeVersion);
+        beforeReplay.accept(_ -> loader.activeVersion);
         try {
             Zxid zxid = Files.isDirectory(source)
                     ? OfflineReplay.read(source, "a reader", loader::readHistory)

@@ -148,7 +148,7 @@ final class OfflineReplay implements AutoCloseable {
     }
 
     void restore(Zxid zxid, int format, SnapshotRestore.Access<InputStream> state) throws IOException {
-        SnapshotRestore restore = new SnapshotRestore(zxid, text -> {});
+        SnapshotRestore restore = new SnapshotRestore(zxid, _ -> {});
         try {
             restore.run(
                     (stored, in, again) -> machines.restoreStored(zxid, stored, in, again),

@@ -88,8 +88,7 @@ public final class OnlineBackups {
                 this::isDiskTight,
                 runner.views(),
                 views -> admission.admit(
-                        new PendingRead<@Nullable View>(
-                                null, reached -> capture(views), deadline, until, callbacks.stages()),
+                        new PendingRead<@Nullable View>(null, _ -> capture(views), deadline, until, callbacks.stages()),
                         NOT_WRITTEN),
                 callbacks,
                 scope.log());
@@ -102,7 +101,7 @@ public final class OnlineBackups {
     private boolean isDiskTight() {
         try {
             return store.usableBytes() / 2 < reserveBytes;
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return false;
         }
     }

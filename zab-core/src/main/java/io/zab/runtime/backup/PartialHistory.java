@@ -33,7 +33,7 @@ final class PartialHistory {
             throw new DataDirectoryException(
                     "The snapshot is incomplete: an observer that skips data wrote it. Use a voter's directory");
         }
-        SnapshotHeader reached = replay(history, end, stored -> {}).snapshotHeader();
+        SnapshotHeader reached = replay(history, end, _ -> {}).snapshotHeader();
         if (reached == null) {
             throw new ZabException("The cluster did not exist yet at " + end + ". Choose a later zxid");
         }
@@ -64,7 +64,7 @@ final class PartialHistory {
                 history,
                 end,
                 (mount, transaction) -> reader.accept(new StoredTransaction(mount, transaction)),
-                place -> {});
+                _ -> {});
         if (applier.applied().isBefore(end)) {
             List<String> corruption = history.plan().corruption();
             String advice = corruption.isEmpty()

@@ -124,7 +124,7 @@ record ReplayStart(
                         activations.add(ByteBuffer.wrap(new StoredTransaction(id, transaction).payload()));
                     }
                 },
-                place -> {});
+                _ -> {});
         for (ByteBuffer activation : activations) {
             if (MountVersion.decode(activation).id() == mount) {
                 return null; // The earlier commands ran at a version that no snapshot records.

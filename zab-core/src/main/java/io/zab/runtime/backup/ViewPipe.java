@@ -48,7 +48,7 @@ final class ViewPipe implements Snapshot {
             failure = t;
         } finally {
             ended = true;
-            var unused = chunks.offer(WAKE_UP); // The reader of a full pipe is not asleep.
+            var _ = chunks.offer(WAKE_UP); // The reader of a full pipe is not asleep.
         }
     }
 
@@ -64,7 +64,7 @@ final class ViewPipe implements Snapshot {
                     wanted.run();
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw interrupted();
         }
         Throwable thrown = failure;
@@ -106,7 +106,7 @@ final class ViewPipe implements Snapshot {
                     // Any time beyond the timeout was a pause of this process.
                     waits.accept(Math.min(System.nanoTime() - start, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)));
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 throw interrupted();
             }
         }

@@ -59,7 +59,7 @@ public record CheckContext(
 
     /** If the record is lost, this node is reported as unchecked. */
     void send(CheckRecord record) {
-        var unused = propose(record);
+        var _ = propose(record);
     }
 
     void requireRunning() throws IOException {

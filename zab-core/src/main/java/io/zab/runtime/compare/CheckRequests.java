@@ -321,7 +321,7 @@ public final class CheckRequests {
                 thread.start();
                 threads.add(thread);
                 return null;
-            } catch (OutOfMemoryError noThread) {
+            } catch (OutOfMemoryError _) {
                 return ThreadLimit.REACHED;
             }
         });

@@ -218,7 +218,7 @@ public final class StateRepair {
 
     /** Returns to the node's own state. A failure stops the node, because its state is then unknown. */
     static void restoreKept(Disk disk, MountTable machines, String path, Zxid position, int format) {
-        SnapshotRestore own = new SnapshotRestore(position, text -> {});
+        SnapshotRestore own = new SnapshotRestore(position, _ -> {});
         try {
             restore(
                     own,
@@ -258,7 +258,7 @@ public final class StateRepair {
     }
 
     private void requireNoView() throws IOException {
-        if (context.views().jobs.isBusy(mount -> true)) {
+        if (context.views().jobs.isBusy(_ -> true)) {
             throw new IOException("it is writing a snapshot. Retry");
         }
     }

@@ -49,7 +49,7 @@ public final class StateTransfer {
     }
 
     public void onNote(PeerId from, Note.Transfer note) {
-        var unused = inbox.offer(new Received(from, note));
+        var _ = inbox.offer(new Received(from, note));
     }
 
     /** One end of a transfer. The sender writes to it, and the receiver calls {@link #next}. */

@@ -110,7 +110,7 @@ public final class DiskSpace {
     private long usable() {
         try {
             return store.usableBytes();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Long.MAX_VALUE;
         }
     }
@@ -176,7 +176,7 @@ public final class DiskSpace {
             RuntimeMark.TRANSFER_FOR_LOW_DISK.hit();
             transferRequested = true;
             PendingTransfer transfer = new PendingTransfer(null, () -> {}, null);
-            var unused = transfer.future().whenComplete((done, cause) -> {
+            var _ = transfer.future().whenComplete((_, cause) -> {
                 if (cause != null) {
                     scope.log().info("this node keeps leading although it rejects proposals: " + cause.getMessage());
                 }

@@ -24,7 +24,7 @@ public final class StorageThread implements Background {
             Thread thread = Threads.daemon(name, () -> run(steps));
             thread.start();
             latest = thread;
-        } catch (OutOfMemoryError noThread) {
+        } catch (OutOfMemoryError _) {
             steps.runAll();
         }
     }
@@ -32,7 +32,7 @@ public final class StorageThread implements Background {
     private static void run(Steps steps) {
         try {
             steps.runAll();
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | Error _) {
             // The store throws this at the log thread's next call, which stops the node.
         }
     }

@@ -125,7 +125,7 @@ public final class LayoutFiles {
     private @Nullable CodecLayout read(String name) throws IOException {
         try {
             return CodecLayout.parse(readText(name));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

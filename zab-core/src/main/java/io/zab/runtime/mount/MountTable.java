@@ -60,7 +60,7 @@ public final class MountTable {
 
     private MountedDatabase database = MountedDatabase.NONE;
     private int databaseMount = MountedDatabase.NO_MOUNT;
-    private BiFunction<Integer, Snapshot, Snapshot> watcher = (id, view) -> view;
+    private BiFunction<Integer, Snapshot, Snapshot> watcher = (_, view) -> view;
     private boolean inApply;
     private @Nullable OldLayoutFiles layoutFiles;
     private Runnable onFailedRestore = () -> {};
@@ -70,7 +70,7 @@ public final class MountTable {
 
     /** Creates a table that never skips data. */
     public MountTable(@Nullable StateMachine application, List<MountSpec> mounts, Consumer<MountVersion> onActive) {
-        this(mounts, new UnnamedMachine(application, true, new SkippedState(() -> false, reason -> {})), onActive);
+        this(mounts, new UnnamedMachine(application, true, new SkippedState(() -> false, _ -> {})), onActive);
     }
 
     public MountTable(List<MountSpec> mounts, UnnamedMachine application, Consumer<MountVersion> onActive) {

@@ -56,7 +56,7 @@ public final class OldLayoutFiles {
         } catch (IOException e) {
             files.warnOfError(name, e);
             return StoredLayouts.NONE;
-        } catch (IllegalArgumentException missingOrMalformed) {
+        } catch (IllegalArgumentException _) {
             return StoredLayouts.NONE;
         }
         // A snapshot from another node may have replaced the one that this node wrote at the same position.

@@ -150,7 +150,7 @@ public final class OpenViews {
                 Thread thread = Threads.daemon(Thread.currentThread().getName() + "-release", this::close);
                 thread.start();
                 releasing.add(thread);
-            } catch (OutOfMemoryError noThread) {
+            } catch (OutOfMemoryError _) {
                 close();
             }
         }
@@ -198,7 +198,7 @@ public final class OpenViews {
                 if (writer.get() == null) {
                     writeTo(new DataOutputStream(new RejectingStream()));
                 }
-            } catch (Throwable expected) {
+            } catch (Throwable _) {
                 // The view may wrap the stream's exception in any other.
             }
         }

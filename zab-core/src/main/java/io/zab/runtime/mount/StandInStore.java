@@ -58,7 +58,7 @@ final class StandInStore implements StateMachine {
                 in.skipNBytes(Integer.toUnsignedLong(in.readInt()));
             }
             return count >= 0 && in.read() < 0 ? count : -1;
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             return -1;
         }
     }

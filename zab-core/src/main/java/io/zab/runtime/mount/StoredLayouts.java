@@ -56,7 +56,7 @@ record StoredLayouts(List<Entry> entries) {
             String text = new String(in.readNBytes(in.readInt()), UTF_8);
             try {
                 entries.add(new Entry(mount, type, CodecLayout.parse(text)));
-            } catch (IllegalArgumentException unknownType) {
+            } catch (IllegalArgumentException _) {
                 // A newer zab wrote it, so this version cannot prove a change.
             }
         }
@@ -119,7 +119,7 @@ record StoredLayouts(List<Entry> entries) {
         try {
             Class.forName(name, false, type.getClassLoader());
             return false;
-        } catch (ClassNotFoundException | LinkageError gone) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return true;
         }
     }

@@ -271,7 +271,7 @@ public final class UnnamedMachine implements MachineView {
         machine.snapshot().writeTo(new DataOutputStream(empty));
         try {
             used = load(loader) == 0 && !Arrays.equals(empty.toByteArray(), StandInStore.UNUSED);
-        } catch (IOException | RuntimeException foreign) {
+        } catch (IOException | RuntimeException _) {
             used = false;
         }
         if (!used) {

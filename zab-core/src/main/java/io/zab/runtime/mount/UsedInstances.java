@@ -110,7 +110,7 @@ public final class UsedInstances {
                 }
             }));
             return true;
-        } catch (IOException | RuntimeException notEmpty) {
+        } catch (IOException | RuntimeException _) {
             return false;
         }
     }

@@ -180,11 +180,11 @@ public final class DatabaseStart {
                 return digest;
             }
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            Objects.requireNonNull(digest.view(() -> out -> {})).writeTo(new DataOutputStream(bytes));
+            Objects.requireNonNull(digest.view(() -> _ -> {})).writeTo(new DataOutputStream(bytes));
             return StateDigest.of(digest.version(), bytes::writeTo);
         } catch (IOException | RuntimeException e) {
             // The comparisons report this, and a digest never stops a node.
-            return StateDigest.of(1, out -> {
+            return StateDigest.of(1, _ -> {
                 throw new IOException(e);
             });
         }

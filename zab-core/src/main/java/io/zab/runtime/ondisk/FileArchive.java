@@ -111,9 +111,9 @@ public final class FileArchive {
     private static boolean isLocked(Path path) {
         try (FileChannel file = FileChannel.open(path)) {
             return file.tryLock(0, Long.MAX_VALUE, true) == null;
-        } catch (OverlappingFileLockException inThisProcess) {
+        } catch (OverlappingFileLockException _) {
             return true;
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false; // Some file systems have no locks. An unreadable file fails when it is copied.
         }
     }
@@ -150,7 +150,7 @@ public final class FileArchive {
                 }
                 out.write(buffer, 0, count);
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw changed(file);
         }
     }
@@ -207,7 +207,7 @@ public final class FileArchive {
                 }
                 path = path.resolve(part);
             }
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             throw invalid(name);
         }
         return path;

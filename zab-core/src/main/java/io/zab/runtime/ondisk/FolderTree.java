@@ -78,7 +78,7 @@ public final class FolderTree {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 Path copy = Files.copy(file, target.resolve(from.relativize(file)));
                 // The original may be on a read-only volume.
-                var unused = copy.toFile().setWritable(true);
+                var _ = copy.toFile().setWritable(true);
                 return FileVisitResult.CONTINUE;
             }
         });

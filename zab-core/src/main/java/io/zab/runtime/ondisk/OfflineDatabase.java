@@ -41,7 +41,7 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
     public OfflineDatabase(OnDiskMachine machine, @Nullable Path parent) throws IOException {
         mount = machine.mount();
         temporary = new TemporaryFolder(parent, machine.state());
-        folders = new StateFolders(temporary.path(), 0, machine.state(), (text, cause) -> {});
+        folders = new StateFolders(temporary.path(), 0, machine.state(), (_, _) -> {});
         control = new DatabaseControl(folders);
     }
 
@@ -93,7 +93,7 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
             if (!checkpoint.ends().contradict(position)) {
                 return position;
             }
-        } catch (WrongDatabaseException lost) {
+        } catch (WrongDatabaseException _) {
             // The caller reports the cause.
         }
         openEmpty();

@@ -26,7 +26,7 @@ final class OpenProgress implements AutoCloseable {
                     log.accept("still opening the database in " + folder + " after "
                             + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began) + " s; " + Waiting.at(opener));
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });

@@ -48,7 +48,7 @@ final class TemporaryFolder implements AutoCloseable {
         path = created.toAbsolutePath();
         this.owner = new WeakReference<>(owner);
         OPEN.add(this);
-        var unused = lock.lock();
+        var _ = lock.lock();
         lock.write(ByteBuffer.allocate(1));
         try (DirectoryStream<Path> siblings = Files.newDirectoryStream(path.resolveSibling(""), PREFIX + "*")) {
             for (Path sibling : siblings) {
@@ -85,7 +85,7 @@ final class TemporaryFolder implements AutoCloseable {
                 }
             }
             FolderTree.delete(folder);
-        } catch (IOException | RuntimeException inUse) {
+        } catch (IOException | RuntimeException _) {
             // Another process or class loader uses the folder, or is deleting it.
         }
     }
@@ -94,7 +94,7 @@ final class TemporaryFolder implements AutoCloseable {
         try {
             lock.close();
             FolderTree.delete(folder);
-        } catch (IOException stillOpen) {
+        } catch (IOException _) {
             // The next folder that is created beside it tries again.
         } finally {
             IN_USE.remove(folder.getFileName());

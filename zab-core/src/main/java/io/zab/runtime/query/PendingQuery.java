@@ -72,7 +72,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
             onCompletion.run();
             abandon();
         });
-        var unused = read(null, () -> {}).whenComplete((point, failure) -> {
+        var _ = read(null, () -> {}).whenComplete((_, failure) -> {
             if (failure == null) {
                 Pinned.run(this::enqueue);
             } else {
@@ -124,9 +124,8 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
     public void run() {
         hasWorker = true;
         try {
-            Throwable failure = read(Zxid.NONE, this::open)
-                    .handle((point, thrown) -> thrown)
-                    .join();
+            Throwable failure =
+                    read(Zxid.NONE, this::open).handle((_, thrown) -> thrown).join();
             if (failure != null) {
                 fail(failure);
             } else if (!isCancelled()) {
@@ -146,7 +145,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
         try {
             if (!isCancelled()) {
                 QueryView<T> view = Objects.requireNonNull(opener.call(), "the query's opener returned null");
-                group.add(unused -> runAndRelease(view));
+                group.add(_ -> runAndRelease(view));
             }
         } catch (Throwable t) {
             fail(t);
@@ -193,7 +192,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
         }
         PendingRead<Zxid> barrier = newRead(null, () -> {});
         barrier.markShowsState();
-        var unused = admission.admit(barrier, RequestExceptions.NOT_READ).whenComplete((point, failure) -> {
+        var _ = admission.admit(barrier, RequestExceptions.NOT_READ).whenComplete((_, failure) -> {
             if (failure == null) {
                 answer.run();
             } else {

@@ -79,7 +79,7 @@ final class OpenCalls {
         try {
             return Blocking.await(
                     () -> permits.tryAcquire(call.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

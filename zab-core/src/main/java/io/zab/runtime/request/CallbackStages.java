@@ -82,7 +82,7 @@ public final class CallbackStages extends StageExecutor {
         }
         lacksSpare = false;
         while (watched.element().isDone()) {
-            var unused = watched.remove();
+            var _ = watched.remove();
             if (watchedCount.decrementAndGet() == 0) {
                 return;
             }
@@ -94,7 +94,7 @@ public final class CallbackStages extends StageExecutor {
         do {
             try {
                 completeOnStall(watched.remove());
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 // The executor still completes this future, and the others need this thread.
             }
         } while (watchedCount.decrementAndGet() > 0);

@@ -139,7 +139,7 @@ final class JfrEvents {
             return NodeMetrics.Span.NONE;
         }
         begin(event);
-        return failure -> event.commit();
+        return _ -> event.commit();
     }
 
     NodeMetrics.Span beginSnapshot(Zxid zxid) {

@@ -80,7 +80,7 @@ public final class NodeLog {
                     default -> LOG.debug(line, values);
                 }
             }
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             // There is no other way to report this.
         }
     }

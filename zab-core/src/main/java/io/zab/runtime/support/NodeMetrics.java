@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics implements NodeListener {
     /** An operation whose duration is being measured. */
     public interface Span {
-        Span NONE = failure -> {};
+        Span NONE = _ -> {};
 
         void end(@Nullable Throwable failure);
     }
@@ -207,7 +207,7 @@ public final class NodeMetrics implements NodeListener {
                     "metrics listener",
                     "the metrics listener " + listener.getClass().getName() + " threw " + cause
                             + "; the node keeps running");
-        } catch (Throwable loggingFailure) {
+        } catch (Throwable _) {
             // Out of memory, or the exception's own methods throw.
         }
     }

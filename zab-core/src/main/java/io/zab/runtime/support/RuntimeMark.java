@@ -60,7 +60,7 @@ public enum RuntimeMark {
     public void hit() {
         try {
             LOG.trace("mark={}", this);
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             // As in NodeLog, a failing logger must not stop a node.
         }
     }

@@ -74,7 +74,7 @@ public final class StopSignal implements FatalErrorHandler {
     public void fail(String component, Throwable cause) {
         try {
             stop(Reason.INVARIANT_BROKEN, component + " failed: " + cause + ". Restart the node", cause);
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             onThreadExit();
         }
     }
@@ -83,7 +83,7 @@ public final class StopSignal implements FatalErrorHandler {
         boolean first = stop.compareAndSet(null, reason);
         if (first) {
             // Wake the protocol thread. If the mailbox is closed, that thread is already shutting down.
-            mailbox.put(peer -> {});
+            mailbox.put(_ -> {});
         }
         return first;
     }

@@ -52,7 +52,7 @@ final class CrossDeviceMove {
         boolean linked = true;
         try {
             Files.createSymbolicLink(root.resolve(target), relative);
-        } catch (FileSystemException | UnsupportedOperationException e) {
+        } catch (FileSystemException | UnsupportedOperationException _) {
             linked = false;
             disk.createFolder(target);
             disk.delete(folder);

@@ -104,7 +104,7 @@ final class DirectoryLock implements AutoCloseable {
             directory.tryLock(0, Long.MAX_VALUE, true);
         } catch (OverlappingFileLockException e) {
             throw lockedInThisJvm(e);
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             // Windows cannot open a directory, and does not need this: its locks belong to the descriptor.
         }
     }

@@ -164,7 +164,7 @@ public final class FileDisk implements Disk {
     static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return null;
         }
     }
@@ -231,7 +231,7 @@ public final class FileDisk implements Disk {
         createFolder(target);
         try {
             move(STATE_FOLDER + "/" + name, target + "/" + name);
-        } catch (AtomicMoveNotSupportedException otherVolume) {
+        } catch (AtomicMoveNotSupportedException _) {
             return; // A copy may not fit. The next start leaves the folder alone, because it has another storage id.
         }
         discard(STATE_FOLDER + "/" + name + Checkpoint.MARKER_SUFFIX);
@@ -267,7 +267,7 @@ public final class FileDisk implements Disk {
                 moveCopy(from, to + ".written", to);
                 discard(from);
             }
-        } catch (AtomicMoveNotSupportedException e) {
+        } catch (AtomicMoveNotSupportedException _) {
             new CrossDeviceMove(this, root).move(from, to);
         }
         Object key = openedKeys.remove(from);

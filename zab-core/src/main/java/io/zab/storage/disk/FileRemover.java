@@ -42,7 +42,7 @@ final class FileRemover implements AutoCloseable {
             return sizeIfOnlyName(file) > SpaceReclaimer.STEP_BYTES
                     ? FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)
                     : null;
-        } catch (IOException e) {
+        } catch (IOException _) {
             // No descriptor is free. A plain delete works.
             return null;
         }
@@ -56,7 +56,7 @@ final class FileRemover implements AutoCloseable {
             boolean only =
                     Integer.valueOf(1).equals(found.get("nlink")) && Boolean.TRUE.equals(found.get("isRegularFile"));
             return only && found.get("size") instanceof Long size ? size : -1;
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             // The file is missing, or this is not a Unix file system.
             return -1;
         }

@@ -39,7 +39,7 @@ record LockOwner(String line) {
             channel.read(bytes, 0);
         } catch (ClosedChannelException e) {
             throw e; // the thread was interrupted
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new LockOwner("");
         }
         return new LockOwner(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip());

@@ -63,7 +63,7 @@ public final class NewFile implements AutoCloseable {
             String space = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
                     + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
             return tenDigits(Integer.toUnsignedLong(space.hashCode()));
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return "";
         }
     }
@@ -86,10 +86,10 @@ public final class NewFile implements AutoCloseable {
                                 || (PID_SPACE.equals(name.group(1))
                                         && ProcessHandle.of(Long.parseLong(name.group(2)))
                                                 .isEmpty()))) {
-                    var unused = file.toFile().delete(); // It may belong to another user.
+                    var _ = file.toFile().delete(); // It may belong to another user.
                 }
             }
-        } catch (IOException | DirectoryIteratorException | UnsupportedOperationException e) {
+        } catch (IOException | DirectoryIteratorException | UnsupportedOperationException _) {
             // A directory that cannot be listed may still take a backup.
         }
     }
@@ -128,7 +128,7 @@ public final class NewFile implements AutoCloseable {
         sync();
         try {
             link();
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw exists(target);
         }
         try (FileDisk disk = new FileDisk(directory)) {
@@ -146,7 +146,7 @@ public final class NewFile implements AutoCloseable {
             Files.createLink(target, temporary);
         } catch (FileAlreadyExistsException e) {
             throw e;
-        } catch (IOException | UnsupportedOperationException noHardLinks) {
+        } catch (IOException | UnsupportedOperationException _) {
             SharingRetry.on(temporary).run(temporary, () -> Files.move(temporary, target));
         }
     }

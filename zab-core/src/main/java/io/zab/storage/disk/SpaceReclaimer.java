@@ -58,7 +58,7 @@ final class SpaceReclaimer implements AutoCloseable {
                 Thread started =
                         Thread.ofPlatform().daemon().name("zab-reclaim").start(this::run);
                 thread = started;
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 return false; // No thread could be created.
             }
         }
@@ -107,7 +107,7 @@ final class SpaceReclaimer implements AutoCloseable {
         if (running != null) {
             try {
                 running.join(CLOSE_MILLIS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -98,7 +98,7 @@ class ControlRunsTest {
     }
 
     private void change(ModelNode node, VoterChange change) {
-        node.change(change, cluster.now + Control.REPEAT_NANOS, outcome -> {});
+        node.change(change, cluster.now + Control.REPEAT_NANOS, _ -> {});
     }
 
     private void rollOut() {
@@ -170,7 +170,7 @@ class ControlRunsTest {
             cluster.directory(FRAGILE).corrupt = true;
             cluster.restart(FRAGILE, ModelNode.NEWEST, list);
             ModelNode wrong = cluster.running.get(FRAGILE);
-            cluster.await("a wrong release is stopped", any -> {
+            cluster.await("a wrong release is stopped", _ -> {
                 assertThat(serves(wrong)).as("rule C6: the wrong node serves").isFalse();
                 return wrong.isReady() && wrong.replica.control.isSuspended();
             });

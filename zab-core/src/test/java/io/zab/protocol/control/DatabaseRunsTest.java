@@ -58,7 +58,7 @@ class DatabaseRunsTest {
         forEachSeed(Contents.ROWS, () -> {
             cluster.directory(first).otherRows = 1;
             replica(second).compare(true);
-            await("the node is marked", id -> replica(first).control.rowsDiffer());
+            await("the node is marked", _ -> replica(first).control.rowsDiffer());
             disturb(List.of(first, second, third), () -> {
                 ReplicaControl control = replica(first).control;
                 assertThat(control.rowsDiffer() || control.isReplaying()).isTrue();
@@ -111,7 +111,7 @@ class DatabaseRunsTest {
         forEachSeed(Contents.SCANNED, () -> {
             cluster.directory(first).otherRows = 1;
             write();
-            await("the node is suspended", id -> replica(first).control.isSuspended());
+            await("the node is suspended", _ -> replica(first).control.isSuspended());
 
             staysSuspendedUntilItsRepair();
         });
@@ -166,7 +166,7 @@ class DatabaseRunsTest {
                 assertThat(serves(first)).isFalse();
                 await(
                         "a comparison has decided",
-                        id -> replica(first).control.standing() == (wrong ? Standing.SUSPENDED : Standing.SERVING));
+                        _ -> replica(first).control.standing() == (wrong ? Standing.SUSPENDED : Standing.SERVING));
             });
         }
     }
@@ -192,7 +192,7 @@ class DatabaseRunsTest {
             cluster.voters.forEach(id -> replica(id).scans = unfinished::add);
             cluster.directory(first).otherRows = 1;
             write();
-            await("a scan", id -> !unfinished.isEmpty());
+            await("a scan", _ -> !unfinished.isEmpty());
             replica(first).control.snapshotIntervalPassed();
             run(25);
             assertThat(unfinished).hasSize(3);
@@ -227,14 +227,14 @@ class DatabaseRunsTest {
     private void disputeFirst() {
         cluster.stop(third);
         restart(first);
-        await("a dispute", id -> replica(first).control.standing() == Standing.DISPUTED);
+        await("a dispute", _ -> replica(first).control.standing() == Standing.DISPUTED);
     }
 
     /** Restarts some of these nodes, alone or together, while records are late or lost. */
     private void disturb(List<PeerId> nodes, Runnable invariant) {
         cluster.faulty = true;
         for (int round = cluster.random.nextInt(6); round >= 0; round--) {
-            nodes.stream().filter(id -> cluster.random.nextBoolean()).forEach(this::restart);
+            nodes.stream().filter(_ -> cluster.random.nextBoolean()).forEach(this::restart);
             for (int step = cluster.random.nextInt(cluster.fault(20) ? 250 : 30); step > 0; step--) {
                 cluster.step();
                 invariant.run();

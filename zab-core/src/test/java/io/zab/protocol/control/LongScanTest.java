@@ -15,7 +15,7 @@ class LongScanTest {
     private final ModelCluster cluster = new ModelCluster(1);
 
     private void run(int seconds) {
-        IntStream.range(0, seconds).forEach(second -> cluster.runOneSecond());
+        IntStream.range(0, seconds).forEach(_ -> cluster.runOneSecond());
     }
 
     private ModelReplica replica(int id) {
@@ -31,7 +31,7 @@ class LongScanTest {
         List<Runnable> second = new ArrayList<>();
         replica(1).scans = first::add;
         replica(2).scans = second::add;
-        replica(3).scans = scan -> {};
+        replica(3).scans = _ -> {};
         ReplicaControl control = replica(1).control;
 
         replica(1).compare(true);

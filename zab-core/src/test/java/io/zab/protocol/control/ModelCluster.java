@@ -64,7 +64,7 @@ final class ModelCluster {
     }
 
     ModelNode.Directory directory(PeerId id) {
-        return directories.computeIfAbsent(id, any -> new ModelNode.Directory());
+        return directories.computeIfAbsent(id, _ -> new ModelNode.Directory());
     }
 
     void wipe(PeerId id) {

@@ -233,7 +233,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
 
     void change(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
         unansweredChanges++;
-        inputs.add(() -> control.change(status(), change, deadlineNanos, answer.andThen(any -> unansweredChanges--)));
+        inputs.add(() -> control.change(status(), change, deadlineNanos, answer.andThen(_ -> unansweredChanges--)));
     }
 
     // ---- Effects

@@ -32,7 +32,7 @@ class StartCheckTest {
     }
 
     private void run(int seconds) {
-        IntStream.range(0, seconds).forEach(second -> cluster.runOneSecond());
+        IntStream.range(0, seconds).forEach(_ -> cluster.runOneSecond());
     }
 
     private ModelReplica replica(int id) {

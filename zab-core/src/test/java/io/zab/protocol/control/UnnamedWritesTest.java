@@ -53,7 +53,7 @@ class UnnamedWritesTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -65,7 +65,7 @@ class UnnamedWritesTest {
     private UnnamedMachine machine;
 
     private UnnamedWrites observer(StateMachine own) {
-        machine = new UnnamedMachine(own, false, new SkippedState(() -> true, reason -> {}));
+        machine = new UnnamedMachine(own, false, new SkippedState(() -> true, _ -> {}));
         return new UnnamedWrites(SELF, machine, false, true);
     }
 

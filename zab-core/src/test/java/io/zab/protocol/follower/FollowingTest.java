@@ -186,7 +186,7 @@ class FollowingTest {
         peer.linkUp(3).receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
         for (int i = 0; i < 50; i++) {
             peer.sentTo(3, Message.FollowerInfo.class).stream()
-                    .reduce((a, b) -> b)
+                    .reduce((_, b) -> b)
                     .ifPresent(info -> peer.receive(
                             3,
                             new Message.Reject(info.session(), Message.Rejection.EPOCH_TOO_OLD, "no", Promise.NONE)));
@@ -200,7 +200,7 @@ class FollowingTest {
         peer.linkUp(3).receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
         for (int i = 0; i < 50; i++) {
             peer.sentTo(3, Message.FollowerInfo.class).stream()
-                    .reduce((a, b) -> b)
+                    .reduce((_, b) -> b)
                     .ifPresent(info -> peer.receive(3, new Message.NewEpoch(info.session(), 1 << 28)));
             peer.round(1);
         }

@@ -55,17 +55,17 @@ class AnythingFromOutsideTest {
     private static final Map<String, Function<String, Stage>> STAGES = new LinkedHashMap<>();
 
     static {
-        STAGES.put("looking", name -> new Stage(fresh(1).linkUp(3), 1, 2));
-        STAGES.put("following, no epoch yet", name -> {
+        STAGES.put("looking", _ -> new Stage(fresh(1).linkUp(3), 1, 2));
+        STAGES.put("following, no epoch yet", _ -> {
             OnePeer peer = fresh(1).linkUp(3);
             peer.receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
             return new Stage(peer, peer.only(Message.FollowerInfo.class).session(), 2);
         });
-        STAGES.put("following, promised", name -> {
+        STAGES.put("following, promised", _ -> {
             OnePeer peer = fresh(1);
             return new Stage(peer, peer.followingIn(3, 2), 2);
         });
-        STAGES.put("following, up to date", name -> {
+        STAGES.put("following, up to date", _ -> {
             OnePeer peer = fresh(1);
             long session = peer.followingIn(3, 2);
             peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.of(2, 3)), null))
@@ -73,24 +73,24 @@ class AnythingFromOutsideTest {
             peer.receive(3, new Message.UpToDate(session, 2, Zxid.of(2, 1), Zxid.of(2, 3), 1000));
             return new Stage(peer, session, 2);
         });
-        STAGES.put("leading, no epoch yet", name -> {
+        STAGES.put("leading, no epoch yet", _ -> {
             OnePeer peer = fresh(1).linkUp(3);
             peer.peer.declareCandidate();
             return new Stage(peer.round(1), 3, 0);
         });
-        STAGES.put("leading, discovery", name -> new Stage(fresh(1).leading(3), 3, 3));
-        STAGES.put("leading, adoption", name -> {
+        STAGES.put("leading, discovery", _ -> new Stage(fresh(1).leading(3), 3, 3));
+        STAGES.put("leading, adoption", _ -> {
             OnePeer peer = fresh(1).leading(3);
             peer.receive(3, new Message.AckEpoch(3, 3, range("1:5", "2:9"), Place.NONE));
             return new Stage(peer, 3, 3);
         });
-        STAGES.put("leading, synchronisation", name -> {
+        STAGES.put("leading, synchronisation", _ -> {
             OnePeer peer = fresh(1).leading(3);
             peer.receive(3, new Message.AckEpoch(3, 3, range("1:5", "2:3"), Place.NONE));
             return new Stage(peer, 3, 3);
         });
-        STAGES.put("leading, established", name -> new Stage(fresh(1).established(range("1:5", "2:3"), 3), 3, 3));
-        STAGES.put("stopped", name -> {
+        STAGES.put("leading, established", _ -> new Stage(fresh(1).established(range("1:5", "2:3"), 3), 3, 3));
+        STAGES.put("stopped", _ -> {
             OnePeer peer = fresh(1).linkUp(3);
             peer.peer.close(io.zab.Reason.CLOSED);
             return new Stage(peer, 1, 2);

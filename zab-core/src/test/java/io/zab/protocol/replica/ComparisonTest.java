@@ -325,8 +325,8 @@ class ComparisonTest {
         PeerId self = PeerId.of(4);
         var members = new PeerMembers(new TreeSet<>(VOTERS), new TreeSet<>(), new TreeSet<>(Set.of(self)), 1);
         var ignored = (ReplicaEffects) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ReplicaEffects.class}, (proxy, method, args) -> null);
-        var control = new ReplicaControl(self, StoredVerdict.NONE, 0, false, Map.of(), node -> null, ignored, 0);
+                getClass().getClassLoader(), new Class<?>[] {ReplicaEffects.class}, (_, _, _) -> null);
+        var control = new ReplicaControl(self, StoredVerdict.NONE, 0, false, Map.of(), _ -> null, ignored, 0);
         Zxid at = Zxid.of(1, 1);
         control.caughtUp(true, members);
         control.applied(

@@ -25,7 +25,7 @@ class FailureVotesTest {
     private static final long WAIT = Duration.ofSeconds(1).toNanos();
 
     private final List<Note> sent = new ArrayList<>();
-    private final FailureVotes votes = new FailureVotes(SELF, peer -> true, (to, note) -> sent.add(note));
+    private final FailureVotes votes = new FailureVotes(SELF, _ -> true, (_, note) -> sent.add(note));
 
     private Dispute poll(Zxid position, long now) {
         return votes.poll(position, false, Standing.SERVING, VOTERS, now);

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 class RollbackTrackerTest {
     private static final PeerId PEER = PeerId.of(2);
     private static final int BOUND = 1;
-    private final RollbackTracker rollbackTracker =
-            new RollbackTracker((peer, storage) -> storage.equals(storage(BOUND)));
+    private final RollbackTracker rollbackTracker = new RollbackTracker((_, storage) -> storage.equals(storage(BOUND)));
 
     private boolean misses(int directory, long promise, String end) {
         return rollbackTracker.missingIn(PEER, storage(directory), promise, Zxid.parse(end)) != null;
@@ -117,7 +116,7 @@ class RollbackTrackerTest {
 
     @Test
     void tracksCommitsPerClusterIdentity() {
-        RollbackTracker rollbackTracker = new RollbackTracker((peer, storage) -> true);
+        RollbackTracker rollbackTracker = new RollbackTracker((_, _) -> true);
         FormationId one = new FormationId(new UUID(1, 1));
         FormationId other = new FormationId(new UUID(2, 2));
         rollbackTracker.recordCommit(one, Ends.place("1:9"));

@@ -35,7 +35,7 @@ class LayoutGuardTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -62,7 +62,7 @@ class LayoutGuardTest {
 
     private static MountSpec mount(int id, Class<?> release) {
         return new MountSpec(
-                id, "m" + id, 1, Codec.records(release), new Stateless(), new MountListener() {}, false, host -> {});
+                id, "m" + id, 1, Codec.records(release), new Stateless(), new MountListener() {}, false, _ -> {});
     }
 
     private static List<Note> notesOf(Class<?> release) {

@@ -41,10 +41,8 @@ class RequestAdmissionTest {
         var proposal = PendingProposal.own(new byte[0], Duration.ofSeconds(1), 0);
         proposal.hold(kind);
 
-        assertThat(IntStream.range(0, 2_000).filter(any -> permits.take(kind, 0)))
-                .hasSize(limit);
+        assertThat(IntStream.range(0, 2_000).filter(_ -> permits.take(kind, 0))).hasSize(limit);
         permits.release(List.of(proposal));
-        assertThat(IntStream.range(0, 2_000).filter(any -> permits.take(kind, 0)))
-                .hasSize(1);
+        assertThat(IntStream.range(0, 2_000).filter(_ -> permits.take(kind, 0))).hasSize(1);
     }
 }

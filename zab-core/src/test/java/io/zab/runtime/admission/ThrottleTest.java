@@ -16,7 +16,7 @@ class ThrottleTest {
 
     /** Takes permits until one is refused, releases them after this time, and returns their number. */
     private int flood(int size, long takesMillis) {
-        return burst(Integer.MAX_VALUE, size, taken -> takesMillis);
+        return burst(Integer.MAX_VALUE, size, _ -> takesMillis);
     }
 
     private int burst(int count, int size, IntToLongFunction takesMillis) {
@@ -58,7 +58,7 @@ class ThrottleTest {
         int admitted = 0;
         for (int second = 0; second < 4; second++) {
             permits.onUrgent();
-            admitted = burst(5_000, 1, taken -> 25);
+            admitted = burst(5_000, 1, _ -> 25);
             millis += second == 0 ? 0 : 975;
         }
         assertThat(admitted).isEqualTo(5_000);

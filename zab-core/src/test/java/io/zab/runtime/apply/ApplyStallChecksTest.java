@@ -18,7 +18,7 @@ class ApplyStallChecksTest {
             Duration.ofSeconds(3),
             Duration.ofSeconds(1),
             Duration.ofNanos(STEP),
-            (kind, text) -> warnings.add(text));
+            (_, text) -> warnings.add(text));
     private long now;
 
     private long pass(int steps) {

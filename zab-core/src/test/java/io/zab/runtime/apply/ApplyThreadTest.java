@@ -72,7 +72,7 @@ class ApplyThreadTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
 
     /** Runs while a transaction is being applied. */
-    private Consumer<Transaction> duringApply = transaction -> {};
+    private Consumer<Transaction> duringApply = _ -> {};
 
     private final StateMachine stateMachine = new StateMachine() {
         @Override
@@ -103,8 +103,8 @@ class ApplyThreadTest {
     private final OpenReads reads = new OpenReads();
     private final StatusBoard board = new StatusBoard("test", SELF, permits, null, PeerStatuses.looking());
     private final List<Reason> failures = new CopyOnWriteArrayList<>();
-    private final StateMachineRunner runner = new StateMachineRunner(
-            new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {});
+    private final StateMachineRunner runner =
+            new StateMachineRunner(new MountTable(stateMachine, List.of(), _ -> {}), store, users, log, _ -> {});
     private final Applier applier = new Applier(SELF, BOOT, null);
     private final NodeScope scope = Scopes.of(protocol, board, log);
     private final ApplyThread apply = new ApplyThread(
@@ -120,7 +120,7 @@ class ApplyThreadTest {
                     scope),
             board,
             new RoundRunner(protocol, new StopSignal(protocol, "test", log), log.watchdog()),
-            (reason, what, cause) -> failures.add(reason),
+            (reason, _, _) -> failures.add(reason),
             new ApplyThread.Announcements() {},
             new ApplyThread.Checks() {});
 
@@ -213,7 +213,7 @@ class ApplyThreadTest {
     @Takes(RuntimeMark.CLOSED_WITHIN_A_BATCH)
     void closeStopsMidBatchAndCompletesAppliedRequests() {
         PendingProposal<Applied> first = numbered(1);
-        duringApply = transaction -> apply.close();
+        duringApply = _ -> apply.close();
         applyAll(registration());
         hand(new ApplyWork.Apply(own(REGISTERED, 1, 2)));
 
@@ -232,7 +232,7 @@ class ApplyThreadTest {
         List<PendingProposal<Applied>> requests =
                 LongStream.of(sequences).mapToObj(this::numbered).toList();
         List<Integer> taken = new CopyOnWriteArrayList<>();
-        var unused = requests.get(0).future().thenRun(() -> taken.add(permits.requests()));
+        var _ = requests.get(0).future().thenRun(() -> taken.add(permits.requests()));
         applyAll(registration());
         hand(new ApplyWork.Apply(own(REGISTERED, sequences)));
 
@@ -323,7 +323,7 @@ class ApplyThreadTest {
     }
 
     private PendingRead<Integer> read(Runnable what) {
-        return read(point -> {
+        return read(_ -> {
             what.run();
             return 0;
         });

@@ -23,7 +23,7 @@ class CallbackStallChecksTest {
             new Permits(10, 1000, SECOND, System::nanoTime)::release,
             new NodeLog("test", PeerId.of(1)));
     private final StallChecks monitor = new StallChecks(
-            new ApplyProgress(), Duration.ofSeconds(3), SECOND, SECOND, (kind, text) -> warnings.add(text));
+            new ApplyProgress(), Duration.ofSeconds(3), SECOND, SECOND, (_, text) -> warnings.add(text));
     private long now;
 
     private void spend(int checks, Duration each) {
@@ -35,7 +35,7 @@ class CallbackStallChecksTest {
 
     @Test
     void blockedListenerIsReportedOnceWithItsStack() {
-        callbacks.notifyListener(listener -> spend(20, SECOND));
+        callbacks.notifyListener(_ -> spend(20, SECOND));
 
         assertThat(warnings).singleElement().asString().contains("callback blocked", "ChecksTest.spend");
     }
@@ -43,7 +43,7 @@ class CallbackStallChecksTest {
     @Test
     void slowCallbacksIdleTimeAndPausesAreNotReported() {
         for (int i = 0; i < 5; i++) {
-            callbacks.notifyListener(listener -> spend(2, Duration.ofMinutes(1)));
+            callbacks.notifyListener(_ -> spend(2, Duration.ofMinutes(1)));
         }
         spend(20, SECOND);
 

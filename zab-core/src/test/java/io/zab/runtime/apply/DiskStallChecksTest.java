@@ -13,11 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class DiskStallChecksTest {
     private final StallChecks disk = new StallChecks(
-            new ApplyProgress(),
-            Duration.ofSeconds(3),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(1),
-            (kind, text) -> {});
+            new ApplyProgress(), Duration.ofSeconds(3), Duration.ofSeconds(1), Duration.ofSeconds(1), (_, _) -> {});
 
     /** The status of a ready follower with the given last and durable counters. */
     private static PeerStatus follower(long last, long durable) {

@@ -85,11 +85,11 @@ class ExportWriterTest {
         Mailbox<Input> protocol = new Mailbox<>();
         NodeLog log = new NodeLog("test", SELF);
         board = new StatusBoard("test", SELF, new Permits(1, 1), null, PeerStatuses.looking());
-        MountTable machines = new MountTable(stateMachine, List.of(), active -> {});
+        MountTable machines = new MountTable(stateMachine, List.of(), _ -> {});
         var parts = new NodeStore(store, users, new DiskSpace(store, MIB, Scopes.of(protocol, board, log)));
         snapshots = new ViewDriver(
                 new Applier(SELF, new BootId(new UUID(1, 1)), null),
-                new StateMachineRunner(machines, store, users, log, zxid -> {}),
+                new StateMachineRunner(machines, store, users, log, _ -> {}),
                 parts,
                 SnapshotPolicy.exactly(1, Long.MAX_VALUE),
                 Scopes.of(protocol, board, log));

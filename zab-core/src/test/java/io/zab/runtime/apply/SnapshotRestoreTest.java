@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotRestoreTest {
     private static final Zxid ZXID = Zxid.of(1, 2);
 
-    private final SnapshotRestore restore = new SnapshotRestore(ZXID, text -> {});
+    private final SnapshotRestore restore = new SnapshotRestore(ZXID, _ -> {});
 
     private static final class FailingDisk extends InputStream {
         @Override
@@ -39,10 +39,10 @@ class SnapshotRestoreTest {
     }
 
     private static void run(SnapshotRestore restore, InputStream file, Reading reading) throws IOException {
-        SnapshotRestore.Target careless = (format, in, again) -> {
+        SnapshotRestore.Target careless = (_, in, _) -> {
             try {
                 reading.from(in);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Swallow it, as a careless state machine would.
             }
         };
@@ -50,7 +50,7 @@ class SnapshotRestoreTest {
     }
 
     private void assertNoted(Reading reading) {
-        SnapshotRestore each = new SnapshotRestore(ZXID, text -> {});
+        SnapshotRestore each = new SnapshotRestore(ZXID, _ -> {});
         assertThatThrownBy(() -> run(each, new FailingDisk(), reading)).hasMessage("thrown by a test");
         assertThatThrownBy(each::stopOnReadError)
                 .isInstanceOf(StoreFailure.class)

@@ -96,8 +96,7 @@ class SnapshotWriterTest {
     private ViewDriver writer(long everyTransactions) {
         return new ViewDriver(
                 applier,
-                new StateMachineRunner(
-                        new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {}),
+                new StateMachineRunner(new MountTable(stateMachine, List.of(), _ -> {}), store, users, log, _ -> {}),
                 new NodeStore(store, users, new DiskSpace(store, 100 << 20, Scopes.of(protocol, board, log))),
                 SnapshotPolicy.exactly(everyTransactions, Long.MAX_VALUE),
                 Scopes.of(protocol, board, log));

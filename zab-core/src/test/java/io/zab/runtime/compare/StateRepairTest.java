@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class StateRepairTest {
     @Test
     void unreadableOwnStateIsADiskFailure() {
-        MountTable machines = new MountTable((StateMachine) null, List.of(), active -> {});
+        MountTable machines = new MountTable((StateMachine) null, List.of(), _ -> {});
         assertThatThrownBy(() -> StateRepair.restoreKept(new InMemoryDisk(), machines, "missing", Zxid.of(1, 0), 2))
                 .isNotInstanceOf(StateMachineFailure.class)
                 .hasMessageContaining("Check the disk");

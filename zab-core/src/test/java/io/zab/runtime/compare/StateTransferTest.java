@@ -27,7 +27,7 @@ class StateTransferTest {
 
     private final List<String> sent = new ArrayList<>();
     private final StateTransfer transfer =
-            new StateTransfer((to, note) -> sent.add(HexFormat.of().formatHex(note.encode())));
+            new StateTransfer((_, note) -> sent.add(HexFormat.of().formatHex(note.encode())));
 
     private void receive(String hex) throws IOException {
         transfer.onNote(OTHER, (Note.Transfer) Note.decode(HexFormat.of().parseHex(hex)));
@@ -69,14 +69,14 @@ class StateTransferTest {
         AtomicInteger leadMax = new AtomicInteger();
         CompletableFuture<Void> ranAhead = new CompletableFuture<>();
         StateTransfer[] ends = new StateTransfer[2];
-        ends[0] = new StateTransfer((to, note) -> {
+        ends[0] = new StateTransfer((_, note) -> {
             if (leadMax.accumulateAndGet(note.index() - lastRequested.get(), Math::max) > 0) {
                 ranAhead.complete(null);
             }
             ends[1].onNote(OTHER, note);
             return true;
         });
-        ends[1] = new StateTransfer((to, note) -> {
+        ends[1] = new StateTransfer((_, note) -> {
             lastRequested.set(note.index());
             ends[0].onNote(
                     OTHER,

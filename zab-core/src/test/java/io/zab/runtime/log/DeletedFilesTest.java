@@ -73,7 +73,7 @@ class DeletedFilesTest {
     /** Each check of the directory begins by renewing the lock. */
     private Disk counted(Disk real) {
         return (Disk) Proxy.newProxyInstance(
-                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, args) -> {
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (_, method, args) -> {
                     checks.addAndGet(method.getName().equals("renewLock") ? 1 : 0);
                     if (keysChange && method.getName().equals("isReplaced")) {
                         return true;

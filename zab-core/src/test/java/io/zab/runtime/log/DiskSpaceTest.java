@@ -71,7 +71,7 @@ class DiskSpaceTest {
     private static Disk disk(AtomicLong usable) {
         InMemoryDisk real = new InMemoryDisk();
         return (Disk) Proxy.newProxyInstance(
-                DiskSpaceTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, args) -> {
+                DiskSpaceTest.class.getClassLoader(), new Class<?>[] {Disk.class}, (_, method, args) -> {
                     try {
                         return method.getName().equals("usableBytes") ? usable.get() : method.invoke(real, args);
                     } catch (InvocationTargetException e) {

@@ -21,7 +21,7 @@ public final class LogThreadSchedules {
 
     private final FakeStore store = new FakeStore();
     private final LogThread log = LogThreads.of(
-            store, new Mailbox<>(), (reason, what, cause) -> require(false, what), new NodeLog("test", PeerId.of(1)));
+            store, new Mailbox<>(), (_, what, _) -> require(false, what), new NodeLog("test", PeerId.of(1)));
 
     public void delayedAppendsAreSyncedWhenDueAndAtTheClose() throws InterruptedException {
         Thread thread = start(log);

@@ -40,7 +40,7 @@ class LogThreadTest {
     private final List<String> failures = new ArrayList<>();
     private final NodeLog nodeLog = new NodeLog("test", PeerId.of(1));
     private final LogThread log =
-            LogThreads.of(store, protocol, (reason, what, cause) -> failures.add(reason + ": " + what), nodeLog);
+            LogThreads.of(store, protocol, (reason, what, _) -> failures.add(reason + ": " + what), nodeLog);
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -46,7 +46,7 @@ class AnnouncementTest {
     void kindsKeepTheirReleasedBytesInTheLogAndInSnapshots(MachineKind kind, String name) throws IOException {
         assertBytes(new Announcement.OwnKind(kind), "ffff" + name + "00000001");
 
-        UnnamedMachine machine = new UnnamedMachine(null, true, new SkippedState(() -> false, reason -> {}));
+        UnnamedMachine machine = new UnnamedMachine(null, true, new SkippedState(() -> false, _ -> {}));
         byte[] stored = HexFormat.of().parseHex("000000010003" + name + "00000001");
         machine.restoreKinds(SnapshotEnd.read(new ByteArrayInputStream(stored)).kinds());
         ByteArrayOutputStream written = new ByteArrayOutputStream();

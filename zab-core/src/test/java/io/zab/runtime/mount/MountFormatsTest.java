@@ -62,7 +62,7 @@ class MountFormatsTest {
     @Test
     void incompleteSnapshotFormatIsStable() throws IOException {
         MountTable table = new MountTable(
-                List.of(), new UnnamedMachine(null, false, new SkippedState(() -> true, reason -> {})), active -> {});
+                List.of(), new UnnamedMachine(null, false, new SkippedState(() -> true, _ -> {})), _ -> {});
         table.apply(65_535, activation());
 
         assertThat(table.snapshotFormat()).isEqualTo(3);
@@ -96,8 +96,8 @@ class MountFormatsTest {
     @Test
     void snapshotSectionFormatIsStable() throws IOException {
         MountSpec spec =
-                new MountSpec(1, "sum", 2, Codec.longs(), new Constant(), new MountListener() {}, false, host -> {});
-        MountTable table = new MountTable(null, List.of(spec), active -> {});
+                new MountSpec(1, "sum", 2, Codec.longs(), new Constant(), new MountListener() {}, false, _ -> {});
+        MountTable table = new MountTable(null, List.of(spec), _ -> {});
         table.apply(65_535, new Transaction(Zxid.of(1, 1), PeerId.of(1), Instant.EPOCH, ByteBuffer.wrap(SUM.encode())));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

@@ -49,7 +49,7 @@ class OpenViewsTest {
 
     private static MountTable table(Supplier<Snapshot> first, Supplier<Snapshot> second) throws IOException {
         List<MountSpec> mounts = List.of(mount(1, first), mount(2, second));
-        MountTable table = new MountTable(null, mounts, active -> {});
+        MountTable table = new MountTable(null, mounts, _ -> {});
         for (MountSpec mount : mounts) {
             ByteBuffer activation = ByteBuffer.wrap(mount.descriptor().encode());
             table.apply(
@@ -60,13 +60,12 @@ class OpenViewsTest {
     }
 
     private static MountSpec mount(int id, Supplier<Snapshot> views) {
-        return new MountSpec(
-                id, "m" + id, 1, Codec.longs(), new Views(views), new MountListener() {}, false, host -> {});
+        return new MountSpec(id, "m" + id, 1, Codec.longs(), new Views(views), new MountListener() {}, false, _ -> {});
     }
 
     @Test
     void viewAfterFailedSectionIsReleasedOnce() throws IOException {
-        Snapshot failing = out -> {
+        Snapshot failing = _ -> {
             throw new IOException("thrown by a test");
         };
         MountTable table = table(() -> failing, () -> recorded);

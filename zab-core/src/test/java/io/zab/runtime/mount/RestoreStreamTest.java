@@ -124,7 +124,7 @@ class RestoreStreamTest {
     @Test
     void statelessMachineMayIgnoreTheSnapshotOfANodeThatHadNoStateMachine() {
         state = StandInStore.UNUSED;
-        assertThatCode(() -> restore(1, in -> {})).doesNotThrowAnyException();
+        assertThatCode(() -> restore(1, _ -> {})).doesNotThrowAnyException();
     }
 
     @Test
@@ -167,9 +167,9 @@ class RestoreStreamTest {
             }
             String written = "snapshots/" + disk.list("snapshots").get(0);
             disk.rename(written, written.replace(".written", ".snap"));
-            MountTable table = new MountTable(machine, List.of(), active -> {});
-            new StateMachineRunner(table, store, new StoreUsers(), new NodeLog("restore", self), zxid -> {})
-                    .restore(ZXID, progress -> {});
+            MountTable table = new MountTable(machine, List.of(), _ -> {});
+            new StateMachineRunner(table, store, new StoreUsers(), new NodeLog("restore", self), _ -> {})
+                    .restore(ZXID, _ -> {});
         }
     }
 

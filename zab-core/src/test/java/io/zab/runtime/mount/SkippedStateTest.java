@@ -23,9 +23,7 @@ import org.junit.jupiter.api.Test;
 class SkippedStateTest {
     private static MountTable table(StateMachine machine, boolean observer) {
         return new MountTable(
-                List.of(),
-                new UnnamedMachine(machine, !observer, new SkippedState(() -> observer, reason -> {})),
-                active -> {});
+                List.of(), new UnnamedMachine(machine, !observer, new SkippedState(() -> observer, _ -> {})), _ -> {});
     }
 
     private static void restore(MountTable table, int format, Snapshot view) throws IOException {
@@ -92,7 +90,7 @@ class SkippedStateTest {
 
     @Test
     void snapshotOmitsAnUnusedStateMachineAlsoWhileAServerRestarts() {
-        UnnamedMachine voter = new UnnamedMachine(new Value(), true, new SkippedState(() -> false, reason -> {}));
+        UnnamedMachine voter = new UnnamedMachine(new Value(), true, new SkippedState(() -> false, _ -> {}));
         PeerId server = PeerId.of(3);
         voter.onAnnouncement(server, new Announcement.OwnKind(MachineKind.KV));
 

@@ -25,7 +25,7 @@ class BackupOrderTest {
         Tally state = new Tally() {
             @Override
             public Snapshot integrityCheck() {
-                return out -> calls.add(new Call("check", Thread.currentThread()));
+                return _ -> calls.add(new Call("check", Thread.currentThread()));
             }
         };
         state.onWrite = () -> calls.add(new Call("snapshot", Thread.currentThread()));

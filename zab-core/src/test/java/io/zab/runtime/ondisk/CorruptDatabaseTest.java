@@ -86,7 +86,7 @@ class CorruptDatabaseTest {
     void start() {
         cluster = new TallyCluster(root, 3);
         for (int id = 1; id <= 3; id++) {
-            cluster.start(id, new Rows(), builder -> {});
+            cluster.start(id, new Rows(), _ -> {});
         }
         cluster.nodes.keySet().forEach(cluster::awaitReady);
         cluster.write(10);
@@ -159,7 +159,7 @@ class CorruptDatabaseTest {
         cluster.stop(id);
         FolderTree.delete(cluster.directory(id));
         Rows rows = new Rows();
-        cluster.start(id, rows, builder -> {});
+        cluster.start(id, rows, _ -> {});
         cluster.assertComplete(id);
         assertThat(rows.restores).hasPositiveValue();
         return rows;
@@ -183,7 +183,7 @@ class CorruptDatabaseTest {
         int id = corruptLeader();
         cluster.purgeLog();
         cluster.stop(id);
-        cluster.start(id, new Rows(), builder -> {});
+        cluster.start(id, new Rows(), _ -> {});
         cluster.assertComplete(id);
         assertThat(cluster.nodes.get(id).admin().fullCopyProblem()).contains("rows differed");
 
@@ -221,7 +221,7 @@ class CorruptDatabaseTest {
         assertThat(repair(bad, good, WAIT).toString()).endsWith("nodes [1, 2, 3] agree");
 
         cluster.crash(bad);
-        Tally restarted = cluster.start(bad, new Rows(), builder -> {});
+        Tally restarted = cluster.start(bad, new Rows(), _ -> {});
         assertAllServe();
         assertThat(cluster.databases(bad)).containsExactlyInAnyOrder(kept, restarted.folder);
         assertThat(kept.resolve(Tally.FILE)).isNotEmptyFile();

@@ -75,7 +75,7 @@ class DatabaseFilesTest {
         }
         List<Boolean> wanted = new ArrayList<>();
 
-        assertThatThrownBy(() -> written(DatabaseFiles.snapshot(folder, target -> wanted::add)))
+        assertThatThrownBy(() -> written(DatabaseFiles.snapshot(folder, _ -> wanted::add)))
                 .hasMessageContaining("Add disk space");
         assertThat(wanted).containsExactly(false);
     }
@@ -189,7 +189,7 @@ class DatabaseFilesTest {
         Path file = Files.createFile(folder.resolve("a\\b"));
         Snapshot linked = DatabaseFiles.snapshot(
                 folder,
-                target -> wanted ->
+                target -> _ ->
                         Files.createSymbolicLink(Files.createDirectory(target).resolve("link"), folder));
         assertThatThrownBy(() -> written(linked)).hasMessageContaining("symbolic link");
         assertThat(file).exists();
@@ -227,7 +227,7 @@ class DatabaseFilesTest {
 
     @Test
     void copierThatCreatesNoTargetFailsTheCopy() {
-        assertThatThrownBy(() -> written(DatabaseFiles.snapshot(folder, target -> DatabaseFiles.Copy.DONE)))
+        assertThatThrownBy(() -> written(DatabaseFiles.snapshot(folder, _ -> DatabaseFiles.Copy.DONE)))
                 .hasMessageContaining("is not a folder");
     }
 }

@@ -102,7 +102,7 @@ class FailedExportTest {
             hangs.set(true);
             released.join();
         };
-        var unused = cluster.nodes.get(leader).admin().takeSnapshot(TallyCluster.WAIT);
+        var _ = cluster.nodes.get(leader).admin().takeSnapshot(TallyCluster.WAIT);
         cluster.await("sync hangs", hangs::get);
 
         cluster.assertComplete(replaceFollower(leader));
@@ -123,7 +123,7 @@ class FailedExportTest {
                         .allMatch(node -> node.health().safeToRestart().ok()));
         cluster.stop(1);
         // A restart would find the purged records, unless their segments are deleted.
-        IntStream.range(0, 20).forEach(round -> cluster.write(100));
+        IntStream.range(0, 20).forEach(_ -> cluster.write(100));
         cluster.purgeLog();
         List.of(2, 3, 4, 5).forEach(cluster::stop);
         AtomicInteger first = new AtomicInteger();

@@ -48,7 +48,7 @@ class FileCopiesTest {
     }
 
     private void start(int id, Tally tally) {
-        cluster.start(id, tally, builder -> {});
+        cluster.start(id, tally, _ -> {});
     }
 
     @AfterEach

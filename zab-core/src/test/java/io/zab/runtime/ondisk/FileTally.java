@@ -38,7 +38,7 @@ class FileTally extends Tally {
         return DatabaseFiles.snapshot(folder, target -> {
             create(target, committedTotal());
             onBegin.run();
-            return wanted -> onFinish.run();
+            return _ -> onFinish.run();
         });
     }
 

@@ -57,7 +57,7 @@ class OnDiskBackupTest {
 
     private void start(Path in) {
         mount = mountOf(new Tally());
-        cluster.start(1, cluster.builder(1).dataDir(in).mount(mount), builder -> {});
+        cluster.start(1, cluster.builder(1).dataDir(in).mount(mount), _ -> {});
         node = cluster.nodes.get(1);
     }
 
@@ -99,7 +99,7 @@ class OnDiskBackupTest {
         cluster.stop(1);
         Path plain = root.resolve("plain");
         cluster.start(
-                1, cluster.builder(1).dataDir(plain).stateMachine(new Tally()).checkpoints(false), builder -> {});
+                1, cluster.builder(1).dataDir(plain).stateMachine(new Tally()).checkpoints(false), _ -> {});
         Zxid end = Zxid.NONE;
         for (int i = 0; i < 5; i++) {
             end = cluster.nodes.get(1).propose(new byte[600_000], WAIT).join().zxid();
@@ -116,7 +116,7 @@ class OnDiskBackupTest {
             }
         };
 
-        cluster.start(1, cluster.builder(1).dataDir(cluster.directory(2)).stateMachine(tally), builder -> {});
+        cluster.start(1, cluster.builder(1).dataDir(cluster.directory(2)).stateMachine(tally), _ -> {});
 
         cluster.awaitReady(1);
         assertThat(commits).startsWith(2L, 4L, 5L);
@@ -186,7 +186,7 @@ class OnDiskBackupTest {
         cluster.stop(1);
         start(directory);
         Zxid kept = mount.proposeWithZxid(new Add(1000), WAIT).join().zxid();
-        var unused = mount.propose(new Add(-1), WAIT);
+        var _ = mount.propose(new Add(-1), WAIT);
         cluster.await("the node has stopped", () -> node.status().role() == Role.STOPPED);
         cluster.stop(1);
 

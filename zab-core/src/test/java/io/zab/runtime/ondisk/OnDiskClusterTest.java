@@ -59,7 +59,7 @@ class OnDiskClusterTest {
     @BeforeEach
     void start() {
         cluster = new TallyCluster(root, 3);
-        cluster.startAll(tally -> {});
+        cluster.startAll(_ -> {});
         cluster.write(10);
         cluster.checkpoint();
         assertThat(copies()).isZero();
@@ -105,7 +105,7 @@ class OnDiskClusterTest {
         cluster.write(20);
         List.of(1, 2, 3).forEach(cluster::crash);
 
-        cluster.startAll(tally -> {});
+        cluster.startAll(_ -> {});
 
         List.of(1, 2, 3).forEach(cluster::assertComplete);
         assertThat(cluster.tallies.values())
@@ -141,7 +141,7 @@ class OnDiskClusterTest {
         Tally observer = new Tally();
         cluster.tallies.put(9, observer);
         Path scratch = Files.createDirectory(root.resolve("scratch"));
-        cluster.start(9, cluster.builder(9).observer().scratchDir(scratch).stateMachine(observer), builder -> {});
+        cluster.start(9, cluster.builder(9).observer().scratchDir(scratch).stateMachine(observer), _ -> {});
         cluster.assertComplete(9);
 
         assertThat(copies()).isOne();
@@ -268,7 +268,7 @@ class OnDiskClusterTest {
         };
         ZabNode node = cluster.nodes.get(id);
 
-        var unused = node.admin().takeSnapshot(WAIT);
+        var _ = node.admin().takeSnapshot(WAIT);
 
         cluster.await("the node has stopped", () -> node.status().role() == Role.STOPPED);
         assertThat(node.status().failure()).hasMessageContaining("could not sync");
@@ -285,7 +285,7 @@ class OnDiskClusterTest {
         Tally tally = cluster.tallies.get(id);
         CompletableFuture<Void> release = new CompletableFuture<>();
         tally.onWrite = release::join;
-        var unused = cluster.nodes.get(id).admin().backup(root.resolve("backup"), WAIT);
+        var _ = cluster.nodes.get(id).admin().backup(root.resolve("backup"), WAIT);
         cluster.await("the view", () -> tally.copies.get() > 0);
 
         cluster.stop(id);
@@ -296,7 +296,7 @@ class OnDiskClusterTest {
         cluster.await("a start succeeds", () -> {
             try {
                 return cluster.start(id).open;
-            } catch (DataDirectoryException locked) {
+            } catch (DataDirectoryException _) {
                 return false;
             }
         });
@@ -310,7 +310,7 @@ class OnDiskClusterTest {
         cluster.stop(id);
         HeapTally plain = new HeapTally();
         Runnable startPlain = () -> cluster.start(
-                id, cluster.builder(id).dataDir(cluster.directory(id)).stateMachine(plain), builder -> {});
+                id, cluster.builder(id).dataDir(cluster.directory(id)).stateMachine(plain), _ -> {});
         assertThatThrownBy(startPlain::run)
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("checkpoints(false)");

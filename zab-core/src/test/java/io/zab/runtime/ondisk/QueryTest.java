@@ -285,7 +285,7 @@ class QueryTest {
     @Test
     void rejectingExecutorFailsTheQuery() {
         var rejection = new RejectedExecutionException();
-        assertThatThrownBy(mount.query(View::new, WAIT, task -> {
+        assertThatThrownBy(mount.query(View::new, WAIT, _ -> {
                     throw rejection;
                 })::join)
                 .hasCause(rejection);
@@ -307,9 +307,7 @@ class QueryTest {
     @Test
     void viewRunsOnTheGivenExecutor() {
         var name = mount.query(
-                tally -> cancelled -> Thread.currentThread().getName(),
-                WAIT,
-                task -> new Thread(task, "reports").start());
+                _ -> _ -> Thread.currentThread().getName(), WAIT, task -> new Thread(task, "reports").start());
         assertThat(name.join()).isEqualTo("reports");
     }
 
@@ -317,17 +315,17 @@ class QueryTest {
     void failureOfAnOpenerOrViewAffectsOnlyItsQuery() {
         var failure = new IOException("a planted failure");
         for (int i = 0; i <= QueryView.OPEN_MAX; i++) {
-            assertThatThrownBy(mount.query(tally -> {
+            assertThatThrownBy(mount.query(_ -> {
                         throw failure;
                     })::join)
                     .hasCause(failure);
-            assertThatThrownBy(mount.query(tally -> cancelled -> {
+            assertThatThrownBy(mount.query(_ -> _ -> {
                         throw failure;
                     })::join)
                     .hasCause(failure);
-            assertThatThrownBy(mount.query(tally -> null)::join).hasMessageContaining("returned null");
+            assertThatThrownBy(mount.query(_ -> null)::join).hasMessageContaining("returned null");
         }
-        assertThat(mount.<String>query(tally -> cancelled -> null).join()).isNull();
+        assertThat(mount.<String>query(_ -> _ -> null).join()).isNull();
     }
 
     @Test

@@ -50,17 +50,17 @@ class RoutineScanTest {
     void scanFollowsARestartAndGivesWayToAFullCopyAndAStart(@TempDir Path root) {
         try (var cluster = new TallyCluster(root, 3)) {
             for (int id = 1; id <= 3; id++) {
-                cluster.start(id, new Endless(), builder -> {});
+                cluster.start(id, new Endless(), _ -> {});
             }
             cluster.write(1);
             cluster.assertComplete(3);
             cluster.stop(3);
             cluster.purgeLog();
             cluster.stop(2);
-            cluster.start(2, new Endless(), builder -> {});
+            cluster.start(2, new Endless(), _ -> {});
             cluster.await("both nodes scan", () -> scans.get() == 2);
 
-            Tally copied = cluster.start(3, new Endless(), builder -> {});
+            Tally copied = cluster.start(3, new Endless(), _ -> {});
 
             cluster.assertComplete(3);
             assertThat(copied.restores).hasPositiveValue();

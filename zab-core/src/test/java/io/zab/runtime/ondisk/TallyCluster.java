@@ -98,13 +98,13 @@ final class TallyCluster implements AutoCloseable {
         for (int id = 1; id <= size; id++) {
             Tally tally = new Tally();
             setup.accept(tally);
-            start(id, tally, builder -> {});
+            start(id, tally, _ -> {});
         }
         nodes.keySet().forEach(this::awaitReady);
     }
 
     Tally start(int id) {
-        return start(id, new Tally(), builder -> {});
+        return start(id, new Tally(), _ -> {});
     }
 
     Tally start(int id, Tally tally, Consumer<ZabNodeBuilder> change) {

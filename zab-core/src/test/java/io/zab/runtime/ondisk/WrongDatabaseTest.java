@@ -38,7 +38,7 @@ class WrongDatabaseTest {
     void runThreeTimes() throws IOException {
         cluster = new TallyCluster(root, 1);
         directory = cluster.directory(1);
-        cluster.startAll(tally -> {});
+        cluster.startAll(_ -> {});
         cluster.stop(1);
         FolderTree.copy(directory, root.resolve("unused"));
         writeAndStop(cluster);
@@ -48,7 +48,7 @@ class WrongDatabaseTest {
     }
 
     private static void writeAndStop(TallyCluster nodes) {
-        nodes.startAll(tally -> {});
+        nodes.startAll(_ -> {});
         nodes.write(5);
         nodes.checkpoint();
         nodes.stop(1);
@@ -71,7 +71,7 @@ class WrongDatabaseTest {
 
     private void assertRefused(Tally tally, String cause) throws IOException {
         Map<Path, String> before = stateFiles();
-        assertThatThrownBy(() -> cluster.start(1, tally, builder -> {}))
+        assertThatThrownBy(() -> cluster.start(1, tally, _ -> {}))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContainingAll(cause, "log ends at", "empty directory");
         assertThat(stateFiles()).isEqualTo(before);
@@ -177,8 +177,7 @@ class WrongDatabaseTest {
     @Test
     void lostLogIsDetectedBeforeTheFirstCheckpoint() throws IOException {
         FolderTree.delete(directory);
-        new StateFolders(Files.createDirectories(directory.resolve("state")), 7, new Tally(), (text, cause) -> {})
-                .create();
+        new StateFolders(Files.createDirectories(directory.resolve("state")), 7, new Tally(), (_, _) -> {}).create();
 
         cluster.start(1);
 
@@ -233,7 +232,7 @@ class WrongDatabaseTest {
             }
         };
 
-        assertThatThrownBy(() -> cluster.start(1, misplaced, builder -> {}))
+        assertThatThrownBy(() -> cluster.start(1, misplaced, _ -> {}))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("open returned a bookmark for an empty folder");
     }

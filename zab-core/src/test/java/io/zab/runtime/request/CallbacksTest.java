@@ -91,16 +91,16 @@ class CallbacksTest {
         PendingProposal<Applied> next = request();
         first.decide(new Applied(Zxid.of(1, 1), new byte[0]));
         next.decide(new Applied(Zxid.of(1, 2), new byte[0]));
-        CompletableFuture<Object> stage = first.future().thenApply(applied -> {
+        CompletableFuture<Object> stage = first.future().thenApply(_ -> {
             throw new ThrowingMessage();
         });
         Callbacks callbacks = callbacks(Runnable::run, CallbacksTest::never);
 
         callbacks.deliver(List.of(first, next));
-        callbacks.notifyListener(listener -> {
+        callbacks.notifyListener(_ -> {
             throw new ThrowingMessage();
         });
-        callbacks.notifyListener(listener -> seen.add("told"));
+        callbacks.notifyListener(_ -> seen.add("told"));
 
         assertThat(first.future()).isCompleted();
         assertThat(next.future()).isCompleted();
@@ -116,12 +116,12 @@ class CallbacksTest {
 
         for (int i = 0; i < 200; i++) {
             int number = i;
-            callbacks.notifyListener(listener -> {
+            callbacks.notifyListener(_ -> {
                 seen.add("task " + number);
                 threads.add(Thread.currentThread().getName());
             });
         }
-        callbacks.notifyListener(listener -> last.countDown());
+        callbacks.notifyListener(_ -> last.countDown());
 
         assertThat(last.await(20, TimeUnit.SECONDS)).isTrue();
         assertThat(seen).hasSize(200).startsWith("task 0", "task 1").endsWith("task 199");
@@ -134,8 +134,8 @@ class CallbacksTest {
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(CallbacksTest::noThread, spare::add);
 
-        callbacks.notifyListener(listener -> seen.add("first"));
-        callbacks.notifyListener(listener -> seen.add("second"));
+        callbacks.notifyListener(_ -> seen.add("first"));
+        callbacks.notifyListener(_ -> seen.add("second"));
 
         assertThat(seen).isEmpty();
         assertThat(spare).hasSize(1);
@@ -147,13 +147,13 @@ class CallbacksTest {
     void tasksRunOnCallerWhenNoThreadCanBeCreated() {
         Callbacks callbacks = callbacks(CallbacksTest::noThread, CallbacksTest::noThread);
 
-        callbacks.notifyListener(listener -> {
+        callbacks.notifyListener(_ -> {
             for (int i = 1; i <= 200; i++) {
                 int number = i;
-                callbacks.notifyListener(again -> seen.add("task " + number));
+                callbacks.notifyListener(_ -> seen.add("task " + number));
             }
         });
-        callbacks.notifyListener(listener -> seen.add("next"));
+        callbacks.notifyListener(_ -> seen.add("next"));
 
         assertThat(seen).hasSize(201).startsWith("task 1", "task 2").endsWith("task 200", "next");
     }
@@ -166,7 +166,7 @@ class CallbacksTest {
         Callbacks callbacks = new Callbacks(dropped::add, new NodeListener() {}, permits::release, log);
         for (int i = 0; i < 200; i++) {
             int number = i;
-            callbacks.notifyListener(listener -> seen.add("task " + number));
+            callbacks.notifyListener(_ -> seen.add("task " + number));
         }
 
         assertThat(callbacks.awaitIdle(System.nanoTime() + TimeUnit.SECONDS.toNanos(20)))
@@ -183,10 +183,10 @@ class CallbacksTest {
         Deque<Runnable> turns = new ArrayDeque<>();
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(turns::add, spare::add);
-        callbacks.notifyListener(listener -> callbacks.switchToFallback());
+        callbacks.notifyListener(_ -> callbacks.switchToFallback());
         for (int i = 0; i < 100; i++) {
             int number = i;
-            callbacks.notifyListener(listener -> seen.add("task " + number));
+            callbacks.notifyListener(_ -> seen.add("task " + number));
         }
 
         turns.remove().run();
@@ -201,11 +201,11 @@ class CallbacksTest {
         Deque<Runnable> turns = new ArrayDeque<>();
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(turns::add, spare::add);
-        callbacks.notifyListener(listener -> seen.add("quiet: "
+        callbacks.notifyListener(_ -> seen.add("quiet: "
                 + CompletableFuture.supplyAsync(() -> callbacks.awaitIdle(System.nanoTime()))
                         .join()));
         for (int i = 0; i < 100; i++) {
-            callbacks.notifyListener(listener -> seen.add("task"));
+            callbacks.notifyListener(_ -> seen.add("task"));
         }
 
         turns.remove().run();
@@ -226,12 +226,12 @@ class CallbacksTest {
                 },
                 taken::add);
 
-        callbacks.notifyListener(listener -> seen.add("once"));
+        callbacks.notifyListener(_ -> seen.add("once"));
         taken.forEach(Runnable::run);
 
         assertThat(taken).hasSize(2);
         assertThat(seen).containsExactly("once");
-        callbacks.notifyListener(listener -> seen.add("later"));
+        callbacks.notifyListener(_ -> seen.add("later"));
         taken.removeLast().run();
         assertThat(seen).containsExactly("once", "later");
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code RequestSchedules} covers two threads that decide at the same time. */
 class PendingOperationTest {
-    private final PendingRead<String> read = new PendingRead<>(null, point -> "unused", Duration.ofSeconds(1), 0, null);
+    private final PendingRead<String> read = new PendingRead<>(null, _ -> "unused", Duration.ofSeconds(1), 0, null);
 
     @Test
     void laterDecisionsDoNotChangeAResult() {
@@ -31,7 +31,7 @@ class PendingOperationTest {
 
         read.deliver();
 
-        assertThat(read.future().handle((value, failure) -> failure)).isCompletedWithValue(refusal);
+        assertThat(read.future().handle((_, failure) -> failure)).isCompletedWithValue(refusal);
     }
 
     @Test

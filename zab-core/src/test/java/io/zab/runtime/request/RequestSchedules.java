@@ -23,7 +23,7 @@ public final class RequestSchedules {
             ended -> permitsReleased.addAndGet(ended.size()),
             new NodeLog("test", PeerId.of(1)));
     private final PendingRead<String> read =
-            new PendingRead<>(null, point -> "answer", Duration.ofSeconds(1), 0, callbacks.stages());
+            new PendingRead<>(null, _ -> "answer", Duration.ofSeconds(1), 0, callbacks.stages());
     private final AtomicReference<String> winner = new AtomicReference<>();
 
     public void answerOrDeadlineReachesTheCaller() throws InterruptedException {

@@ -37,7 +37,7 @@ class ProgressLogTest {
 
     @Test
     void readyNodeLogsItsTransfers() {
-        run(true, at -> "", List.of("sending"));
+        run(true, _ -> "", List.of("sending"));
         assertThat(lines).containsExactly("sending", "sending");
     }
 }

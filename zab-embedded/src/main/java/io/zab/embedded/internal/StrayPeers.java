@@ -27,7 +27,7 @@ final class StrayPeers {
         SortedSet<Integer> missing = new TreeSet<>(ids);
         try {
             Peers.parse(peers).forEach(entry -> missing.remove(entry.peer().value()));
-        } catch (StartException invalid) {
+        } catch (StartException _) {
             // The node's start reports what is wrong with the list itself.
         }
         return missing;

@@ -29,9 +29,9 @@ public final class TextFile {
             if (bytes.length <= BYTES_MAX) {
                 return new String(bytes, charset(bytes)).replaceFirst("^\uFEFF", "");
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new IOException("does not exist. Give the path of a file");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw new IOException("cannot be read. Give the user " + System.getProperty("user.name") + " read access");
         } catch (IOException e) {
             String reason = e instanceof FileSystemException failure ? failure.getReason() : e.getMessage();

@@ -102,8 +102,8 @@ final class BenchCommand extends Command {
     private static void endAndAwait(Thread bench, CountDownLatch cleanedUp) {
         bench.interrupt();
         try {
-            var unused = cleanedUp.await(5, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+            var _ = cleanedUp.await(5, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -59,7 +59,7 @@ final class BuilderNode implements StateMachine {
             }
             case "write" ->
                 node.propose(new byte[Integer.parseInt(argument)])
-                        .thenApply(applied -> argument)
+                        .thenApply(_ -> argument)
                         .join();
             case "total" -> node.read(() -> total).join();
             case "level" -> node.admin().members().level();

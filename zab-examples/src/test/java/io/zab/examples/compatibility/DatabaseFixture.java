@@ -135,11 +135,11 @@ final class DatabaseFixture implements TypedOnDiskStateMachine<DatabaseFixture.C
     /** Adds an amount, and returns the sum once the database has committed it. */
     long add(long amount) {
         mount.propose(new Add(amount)).join();
-        return mount.read(state -> sum, DEADLINE).join();
+        return mount.read(_ -> sum, DEADLINE).join();
     }
 
     static LayoutGuard layoutGuard() {
-        var spec = new MountSpec(1, "sum", 3, CODEC, new DatabaseFixture(), new MountListener() {}, false, host -> {});
+        var spec = new MountSpec(1, "sum", 3, CODEC, new DatabaseFixture(), new MountListener() {}, false, _ -> {});
         return new LayoutGuard(PeerId.of(1), List.of(spec), new NodeLog("fixture", PeerId.of(1)));
     }
 

@@ -48,7 +48,7 @@ public final class DatabaseFixtureWriter {
         Files.write(root.resolve(DatabaseFixture.LAYOUT_NOTE), notes.get(0).encode());
         try {
             Layouts.assertCompatible(CODEC, root.resolve(DatabaseFixture.LAYOUT_FILE));
-        } catch (AssertionError expected) {
+        } catch (AssertionError _) {
             // The check fails after it has written a missing file.
         }
     }

@@ -134,12 +134,12 @@ final class EmbeddedNode {
             case "lingers" -> lingersAfterAForcedRelease(zab, argument);
             case "own-job" -> {
                 CompletableFuture<Boolean> ran = new CompletableFuture<>();
-                JobRunner runner = zab.job(argument, Schedule.every(SHORT)).run(run -> ran.complete(true));
+                JobRunner runner = zab.job(argument, Schedule.every(SHORT)).run(_ -> ran.complete(true));
                 ran.orTimeout(1, TimeUnit.MINUTES).join();
-                yield runner.stop().thenApply(done -> true).join();
+                yield runner.stop().thenApply(_ -> true).join();
             }
             case "diverge" ->
-                zab.node().propose(new byte[1]).thenApply(done -> true).join();
+                zab.node().propose(new byte[1]).thenApply(_ -> true).join();
             case "suspended" -> zab.node().admin().suspendedReason() != null;
             case "repair" ->
                 zab.node()
@@ -158,15 +158,14 @@ final class EmbeddedNode {
                         .join()
                         .map(job -> job.nodes().size())
                         .orElse(0);
-            case "pause" ->
-                zab.jobControl("tick").pause().thenApply(done -> true).join();
+            case "pause" -> zab.jobControl("tick").pause().thenApply(_ -> true).join();
             case "resume" ->
-                zab.jobControl("tick").resume().thenApply(done -> true).join();
+                zab.jobControl("tick").resume().thenApply(_ -> true).join();
             case "backup" ->
                 zab.node()
                         .admin()
                         .backup(Path.of(argument), LONG)
-                        .thenApply(done -> true)
+                        .thenApply(_ -> true)
                         .join();
             case "compare" -> {
                 var result = zab.node()
@@ -197,7 +196,7 @@ final class EmbeddedNode {
         zab.election(name + "-election").withPayload(name).campaign().join();
 
         Hold hold = zab.lock(name).acquire().join();
-        var unused = hold.lost().thenRun(hold::close);
+        var _ = hold.lost().thenRun(hold::close);
         zab.lock(name).forceRelease(hold.token()).join();
 
         // An HTTP client's marker outlives its hold. The lock passes on at once only before version 8.
@@ -223,7 +222,7 @@ final class EmbeddedNode {
     /** Returns true from version 9 of the recipes, and leaves the lock free. */
     private static boolean lingersAfterAForcedRelease(Zab zab, String name) {
         Hold hold = holdWithMarker(zab, name, "999999");
-        var unused = hold.lost().thenRun(hold::close);
+        var _ = hold.lost().thenRun(hold::close);
         zab.lock(name).forceRelease(hold.token()).join();
         boolean lingers = !zab.lock(name).holders().join().isEmpty();
         zab.lock(name).forceRelease(hold.token()).join();

@@ -42,7 +42,7 @@ public final class EqualState {
             long zxid = file.getLong(ZXID_OFFSET);
             ByteBuffer data = join(file.position(file.getInt(HEAD_LENGTH_OFFSET)), Integer.BYTES);
             ByteBuffer state = file.get(FORMAT_OFFSET) == 1 ? data : sections(data);
-            Map<Integer, ByteBuffer> states = statesByZxid.computeIfAbsent(zxid, any -> new HashMap<>());
+            Map<Integer, ByteBuffer> states = statesByZxid.computeIfAbsent(zxid, _ -> new HashMap<>());
             states.forEach((other, expected) -> assertThat(state.mismatch(expected))
                     .as("first byte in which nodes %d and %d differ at zxid %x", id, other, zxid)
                     .isEqualTo(-1));

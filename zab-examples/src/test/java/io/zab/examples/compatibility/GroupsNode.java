@@ -80,12 +80,12 @@ public final class GroupsNode {
             return switch (words[0]) {
                 case "write" ->
                     node.propose(words[2].getBytes(StandardCharsets.UTF_8))
-                            .thenApply(applied -> "stored")
+                            .thenApply(_ -> "stored")
                             .join();
                 case "read" -> node.read(() -> group.register().value).join();
                 default -> node.status().peers().toString();
             };
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             return "failed";
         }
     }

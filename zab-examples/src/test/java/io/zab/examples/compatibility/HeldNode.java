@@ -89,6 +89,6 @@ final class HeldNode {
     }
 
     private static boolean done(CompletableFuture<?> call) {
-        return call.thenApply(any -> true).join();
+        return call.thenApply(_ -> true).join();
     }
 }

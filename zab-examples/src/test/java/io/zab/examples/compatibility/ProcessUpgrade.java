@@ -147,7 +147,7 @@ abstract class ProcessUpgrade {
                             && http.get(api, "/members", DEADLINE).json().get("leader") instanceof Number leader
                     ? leader.intValue()
                     : 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0; // The node is starting.
         }
     }

@@ -72,7 +72,7 @@ final class RandomValues {
         constructor.setAccessible(true);
         try {
             return constructor.newInstance(values);
-        } catch (InvocationTargetException rejected) {
+        } catch (InvocationTargetException _) {
             return record(type);
         }
     }

@@ -215,7 +215,7 @@ class SqliteUpgradeTest extends ProcessUpgrade {
     }
 
     private String askInTurn(ChildJvm node, String command, String argument) throws IOException {
-        Lock lock = locks.computeIfAbsent(node, any -> new ReentrantLock(true));
+        Lock lock = locks.computeIfAbsent(node, _ -> new ReentrantLock(true));
         lock.lock();
         try {
             return ask(node, command, argument);

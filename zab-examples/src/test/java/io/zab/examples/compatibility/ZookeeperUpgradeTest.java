@@ -136,7 +136,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     }
 
     private void open(String servers) throws Exception {
-        ZooKeeper client = new ZooKeeper(servers, SESSION_MILLIS, event -> {});
+        ZooKeeper client = new ZooKeeper(servers, SESSION_MILLIS, _ -> {});
         Session session = new Session(client, new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
         sessions.add(session);
         client.addAuthInfo("digest", "alice:secret".getBytes(UTF_8));
@@ -193,7 +193,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
             assertThatThrownBy(() -> client.setData(path, null, -1))
                     .isInstanceOfAny(
                             KeeperException.NoAuthException.class, KeeperException.ConnectionLossException.class);
-            try (ZooKeeper visitor = new ZooKeeper(address(id), SESSION_MILLIS, event -> {})) {
+            try (ZooKeeper visitor = new ZooKeeper(address(id), SESSION_MILLIS, _ -> {})) {
                 visitor.create(path + "-visitor", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             }
         });
@@ -255,7 +255,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     private static void ensure(ZooKeeper client, String path, CreateMode mode) throws Exception {
         try {
             client.create(path, null, OPEN_ACL_UNSAFE, mode);
-        } catch (KeeperException.NodeExistsException e) {
+        } catch (KeeperException.NodeExistsException _) {
             // Another client or an earlier attempt has created it.
         }
     }
@@ -269,7 +269,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
         try {
             calls.run();
             return true;
-        } catch (KeeperException.ConnectionLossException e) {
+        } catch (KeeperException.ConnectionLossException _) {
             return false;
         }
     }

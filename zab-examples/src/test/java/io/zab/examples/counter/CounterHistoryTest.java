@@ -108,7 +108,7 @@ class CounterHistoryTest {
             for (int i = 0; i < 100; i++) {
                 add(client, node, client);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -33,7 +33,7 @@ class AsyncLocksPageTest {
     private Mono<String> chargeReactively(long token) {
         return Mono.fromRunnable(() -> overlaps.addAndGet(working.getAndIncrement()))
                 .then(Mono.delay(Duration.ofMillis(5)))
-                .map(tick -> "receipt " + token + working.decrementAndGet());
+                .map(_ -> "receipt " + token + working.decrementAndGet());
     }
 
     private CompletableFuture<String> withFutures(FencedLock billing, long millis) {
@@ -42,7 +42,7 @@ class AsyncLocksPageTest {
     }
 
     private CompletableFuture<String> nested(FencedLock account, FencedLock billing, long millis) {
-        CompletableFuture<String> receipt = account.withHold(outer -> billing.withHold(hold -> charge(hold.token())));
+        CompletableFuture<String> receipt = account.withHold(_ -> billing.withHold(hold -> charge(hold.token())));
         return receipt.orTimeout(millis, TimeUnit.MILLISECONDS);
     }
 
@@ -77,7 +77,7 @@ class AsyncLocksPageTest {
 
         Flux.range(0, 16 * 40)
                 .flatMap(
-                        i -> call.apply(ThreadLocalRandom.current().nextInt(40, 110))
+                        _ -> call.apply(ThreadLocalRandom.current().nextInt(40, 110))
                                 .onErrorComplete(),
                         16)
                 .blockLast();

@@ -140,7 +140,7 @@ class ConstructorCheckTest {
 
     private static Mount<?, ?, ?> jsonMountOf(Class<?> type) {
         var json = new ObjectMapper();
-        return mountOf(Codec.<Object>of(json::writeValueAsBytes, bytes -> json.readValue(bytes, type), command -> 1));
+        return mountOf(Codec.<Object>of(json::writeValueAsBytes, bytes -> json.readValue(bytes, type), _ -> 1));
     }
 
     /** Keeps its commands, so that a restore runs their constructors too. */

@@ -52,7 +52,7 @@ final class DelayedPorts implements Closeable {
                     Socket target = new Socket(HOST, targetPort);
                     run(() -> copy(caller, target));
                     run(() -> copy(target, caller));
-                } catch (IOException targetIsDown) {
+                } catch (IOException _) {
                     caller.close();
                 }
             }
@@ -83,7 +83,7 @@ final class DelayedPorts implements Closeable {
             for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
                 pieces.put(new Piece(Arrays.copyOf(buffer, count)));
             }
-        } catch (IOException reset) {
+        } catch (IOException _) {
             // The other side sees the end of the stream.
         }
         pieces.put(new Piece(new byte[0]));
@@ -93,7 +93,7 @@ final class DelayedPorts implements Closeable {
         threads.execute(() -> {
             try {
                 task.run();
-            } catch (IOException | InterruptedException closed) {
+            } catch (IOException | InterruptedException _) {
                 // A node has stopped, or the test has ended.
             }
         });

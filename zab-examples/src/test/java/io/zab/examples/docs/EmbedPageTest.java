@@ -12,7 +12,6 @@ import io.zab.VoterChange;
 import io.zab.embedded.Cron;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.Hold;
 import io.zab.recipes.Recipes;
 import io.zab.recipes.job.Schedule;
 import io.zab.testkit.cluster.TestCluster;
@@ -54,7 +53,7 @@ class EmbedPageTest {
 
     private static void bill(Path directory) throws Exception {
         try (Zab zab = Zab.standalone(directory);
-                Hold hold = zab.lock("billing").acquireBlocking()) {
+                var _ = zab.lock("billing").acquireBlocking()) {
             zab.counter("invoices").addAndGet(1).get();
         }
     }

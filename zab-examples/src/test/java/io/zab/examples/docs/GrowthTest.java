@@ -195,7 +195,7 @@ class GrowthTest extends ProductionPage {
                 acknowledged.add(SecondRelease.auditLine(seat, guest, sentNote));
             }
             return reply.statusCode() == 200;
-        } catch (IOException nodeIsDown) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -107,7 +107,7 @@ class ImportPageTest {
     }
 
     private Transport narrowed(Transport transport) {
-        return proxy(Transport.class, (self, method, arguments) -> {
+        return proxy(Transport.class, (_, method, arguments) -> {
             Object result = method.invoke(transport, arguments);
             return result instanceof Endpoint endpoint ? narrowed(endpoint) : result;
         });
@@ -115,7 +115,7 @@ class ImportPageTest {
 
     /** Delivers the log at each receiver's rate. Urgent messages overtake it, as they do over TCP. */
     private Endpoint narrowed(Endpoint endpoint) {
-        return proxy(Endpoint.class, (self, method, arguments) -> {
+        return proxy(Endpoint.class, (_, method, arguments) -> {
             if (!method.getName().equals("send") || arguments[2] instanceof Message.Urgent) {
                 return method.invoke(endpoint, arguments);
             }
@@ -126,9 +126,9 @@ class ImportPageTest {
             long micros = bytes * 1_000_000 / (to == slowNode ? SLOW_BYTES_PER_SECOND : 2 * SLOW_BYTES_PER_SECOND);
             Executor afterTransfer = CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS, Runnable::run);
             Runnable send = () -> endpoint.send(PeerId.of(to), (Long) arguments[1], (Message) arguments[2]);
-            var unused = lastSent.compute(
+            var _ = lastSent.compute(
                     to,
-                    (id, last) -> last == null
+                    (_, last) -> last == null
                             ? CompletableFuture.runAsync(send, afterTransfer)
                             : last.thenRunAsync(send, afterTransfer));
             return null;
@@ -147,7 +147,7 @@ class ImportPageTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -115,7 +115,7 @@ class LocksPageTest {
 
     @Test
     void electedNodeRunsTheTask(TestCluster<Coordination> cluster) throws Exception {
-        try (Candidacy unused = elect(cluster.get(1))) {
+        try (var _ = elect(cluster.get(1))) {
             long token = reminders.take();
             assertThat(cluster.get(1).election("mailer").leader().get()).hasValue(new Leader(PeerId.of(1), token));
         }

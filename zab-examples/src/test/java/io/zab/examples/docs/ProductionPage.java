@@ -175,7 +175,7 @@ abstract class ProductionPage {
                 if (condition.call()) {
                     return;
                 }
-            } catch (IOException | UncheckedIOException e) {
+            } catch (IOException | UncheckedIOException _) {
                 // The process does not listen yet, or has just renamed a file.
             }
             LockSupport.parkNanos(50_000_000);

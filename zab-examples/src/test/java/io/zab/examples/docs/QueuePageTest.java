@@ -132,7 +132,7 @@ class QueuePageTest {
         try {
             send(mail.value());
             mail.ack().get();
-        } catch (IOException e) {
+        } catch (IOException _) {
             mail.nack(Duration.ofSeconds(10L * mail.attempt())).get();
         }
     }

@@ -21,7 +21,7 @@ class RaftAdapterTest {
             long term = cluster.node(leader).status().epoch();
             cluster.await(() -> cluster.get(cluster.awaitLeader())
                     .replicate(five)
-                    .handle((sum, failure) -> failure == null)
+                    .handle((_, failure) -> failure == null)
                     .get());
 
             cluster.kill(leader);
@@ -32,7 +32,7 @@ class RaftAdapterTest {
             assertThat(cluster.get(follower)
                             .mount
                             .propose(new RaftAdapter.Entry(term, five))
-                            .handle((sum, failure) -> failure)
+                            .handle((_, failure) -> failure)
                             .get())
                     .isInstanceOf(CommandRejectedException.class);
         }

@@ -34,7 +34,7 @@ class ReadmeTest {
             CountDownLatch terminated = new CountDownLatch(1);
             Runtime.getRuntime().addShutdownHook(new Thread(terminated::countDown));
             try (Zab zab = Zab.standalone(Path.of("zab-data"))) {
-                zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> {
+                zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(_ -> {
                     System.out.println("started");
                     terminated.await();
                     for (int row = 0; row < 20; row++) {

@@ -53,7 +53,7 @@ class SecurePageTest {
         Path keyFile = keys.resolve("cluster.key");
         Tls.createSharedKey(keyFile);
 
-        startCluster(id -> withSharedKey(keyFile));
+        startCluster(_ -> withSharedKey(keyFile));
     }
 
     @Test

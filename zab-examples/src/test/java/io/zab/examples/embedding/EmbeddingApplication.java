@@ -3,7 +3,6 @@ package io.zab.examples.embedding;
 import io.zab.Codec;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.Hold;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
@@ -40,7 +39,7 @@ public final class EmbeddingApplication {
                         .mount(zab.mount())
                         .start());
             }
-            try (Hold unused = recipes.get(0).lock("sender").acquireBlocking()) {
+            try (var _ = recipes.get(0).lock("sender").acquireBlocking()) {
                 queue(recipes.get(0)).offer("greeting").get();
             }
             String message = queue(recipes.get(1))

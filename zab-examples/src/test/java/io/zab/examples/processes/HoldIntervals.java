@@ -23,12 +23,11 @@ final class HoldIntervals {
 
     void onValid(String resource, String process, long token, long time) {
         byResource
-                .computeIfAbsent(resource, any -> new HashMap<>())
+                .computeIfAbsent(resource, _ -> new HashMap<>())
                 .merge(
                         new Grant(process, token),
                         new Interval(process, token, time, time),
-                        (old, next) ->
-                                new Interval(process, token, Math.min(old.first, time), Math.max(old.last, time)));
+                        (old, _) -> new Interval(process, token, Math.min(old.first, time), Math.max(old.last, time)));
     }
 
     void onReleasing(String resource, long token) {

@@ -51,7 +51,7 @@ final class HoldWorkload implements WorkHandler {
                     Background.pace(50);
                 }
             }
-            var unused = group.join(1, this);
+            var _ = group.join(1, this);
         });
     }
 

@@ -78,7 +78,7 @@ class JobProcessTest {
         for (int id : IDS) {
             kill(id);
         }
-        errors.replaceAll((id, error) -> Duration.ofSeconds(-10 - id));
+        errors.replaceAll((id, _) -> Duration.ofSeconds(-10 - id));
         for (int id : IDS) {
             launch(id);
         }

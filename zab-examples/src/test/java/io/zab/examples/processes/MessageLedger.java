@@ -27,7 +27,7 @@ final class MessageLedger {
     private final Map<String, Message> messages = new HashMap<>();
 
     void record(Event event) {
-        Message message = messages.computeIfAbsent(event.word(0), any -> new Message());
+        Message message = messages.computeIfAbsent(event.word(0), _ -> new Message());
         switch (event.kind()) {
             case OFFERED -> message.accepted = true;
             case DELIVERED -> message.deliveredTokens.add(event.number(1));

@@ -138,8 +138,8 @@ final class RecipeNode {
             case "begin" -> {
                 holds.begin();
                 messages.begin();
-                var unusedKey = zab.config().register(MEMBERS + settings.get("name"), new byte[0]);
-                var unusedWatch = zab.config().watch(MEMBERS, members);
+                var _ = zab.config().register(MEMBERS + settings.get("name"), new byte[0]);
+                var _ = zab.config().watch(MEMBERS, members);
             }
             case "busy" -> {
                 holds.setBusy(Boolean.parseBoolean(argument));

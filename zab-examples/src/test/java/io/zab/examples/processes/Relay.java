@@ -44,7 +44,7 @@ final class Relay {
                 awaitOpen(inbound);
                 to.getOutputStream().write(buffer, 0, count);
             }
-        } catch (IOException reset) {
+        } catch (IOException _) {
             // Pass it on like the end of the stream.
         }
         awaitOpen(inbound);

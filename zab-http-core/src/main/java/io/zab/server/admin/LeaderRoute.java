@@ -34,7 +34,7 @@ public final class LeaderRoute implements RouteTable {
 
     @Override
     public List<Route> table() {
-        return List.of(Route.admin(PATH, List.of("to", "timeout"), (request, threads) -> post(request)));
+        return List.of(Route.admin(PATH, List.of("to", "timeout"), (request, _) -> post(request)));
     }
 
     private CompletableFuture<Response> post(Request request) {

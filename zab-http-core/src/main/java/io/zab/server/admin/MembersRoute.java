@@ -56,8 +56,8 @@ public final class MembersRoute implements RouteTable {
                         "GET",
                         PATH,
                         Need.READ_OR_ADMIN,
-                        (request, threads) -> CompletableFuture.completedFuture(list(request))),
-                Route.admin(PATH, PARAMETERS, (request, threads) -> change(request)));
+                        (request, _) -> CompletableFuture.completedFuture(list(request))),
+                Route.admin(PATH, PARAMETERS, (request, _) -> change(request)));
     }
 
     private Response list(Request request) {

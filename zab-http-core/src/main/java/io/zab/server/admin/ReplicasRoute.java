@@ -37,13 +37,13 @@ public final class ReplicasRoute implements RouteTable {
                 Route.admin(
                         COMPARE,
                         List.of("timeout"),
-                        (request, threads) ->
+                        (request, _) ->
                                 respond(() -> new ClusterOperations(node, request.actor()).compare(request.timeout()))),
-                Route.admin(SNAPSHOT, List.of("timeout"), (request, threads) -> snapshot(request)),
+                Route.admin(SNAPSHOT, List.of("timeout"), (request, _) -> snapshot(request)),
                 Route.admin(
                         REPAIR,
                         List.of("node", "from", "force", "timeout"),
-                        (request, threads) -> respond(() -> repair(request))));
+                        (request, _) -> respond(() -> repair(request))));
     }
 
     private CompletableFuture<Response> snapshot(Request request) {

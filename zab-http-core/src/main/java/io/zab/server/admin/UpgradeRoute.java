@@ -22,7 +22,7 @@ public final class UpgradeRoute implements RouteTable {
 
     @Override
     public List<Route> table() {
-        return List.of(Route.admin(FINISH, List.of("timeout"), (request, threads) -> finish(request)));
+        return List.of(Route.admin(FINISH, List.of("timeout"), (request, _) -> finish(request)));
     }
 
     private CompletableFuture<Response> finish(Request request) {

@@ -81,7 +81,7 @@ final class BodyReader {
             }
         }
         progress.stop();
-        var unused = reserve.apply(expectedBytes()).whenComplete((granted, timeout) -> {
+        var _ = reserve.apply(expectedBytes()).whenComplete((_, timeout) -> {
             if (timeout == null) {
                 reserved = true;
                 resume();

@@ -67,7 +67,7 @@ final class ByteBudget {
             waiters.add(waiter);
         }
         grantWaiters();
-        return waiter.granted().orTimeout(wait.toNanos(), TimeUnit.NANOSECONDS).whenComplete((granted, timeout) -> {
+        return waiter.granted().orTimeout(wait.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, timeout) -> {
             if (timeout != null) {
                 synchronized (this) {
                     waiters.remove(waiter);

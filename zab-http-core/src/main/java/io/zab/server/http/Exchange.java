@@ -108,8 +108,8 @@ final class Exchange {
 
     void start() {
         // A request may wait for the cluster for longer than the idle timeout. Reads and writes still time out.
-        request.addIdleTimeoutListener(timeout -> false);
-        var unused = CompletableFuture.completedFuture(head)
+        request.addIdleTimeoutListener(_ -> false);
+        var _ = CompletableFuture.completedFuture(head)
                 .thenCompose(this::authorize)
                 .thenAcceptAsync(this::send, threads)
                 .exceptionally(thrown -> {
@@ -223,10 +223,10 @@ final class Exchange {
         CompletableFuture<Void> reserved = reserve(budget, bytes + margin);
         if (isRead()) {
             releaseBody();
-            return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited), threads))
+            return reserved.thenCompose(_ -> exchanges.route(head.with(NO_BODY, waited), threads))
                     .thenCompose(this::admit);
         }
-        return reserved.handle((granted, timeout) ->
+        return reserved.handle((_, timeout) ->
                 timeout == null ? reply : Response.json(503, Json.object("error", NO_MEMORY, "outcome", "unknown")));
     }
 
@@ -253,7 +253,7 @@ final class Exchange {
     private Duration memoryWaitMax() {
         try {
             return head.timeout();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // The route reports the invalid timeout.
             return Duration.ofMillis(Request.TIMEOUT_DEFAULT_MILLIS);
         }

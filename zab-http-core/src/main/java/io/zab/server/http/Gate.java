@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Gate {
     /** Admits every request. */
-    Gate OPEN = (request, table) -> Decision.ADMITTED;
+    Gate OPEN = (_, _) -> Decision.ADMITTED;
 
     /**
      * The result of a check.

@@ -80,7 +80,7 @@ final class Jetty {
             public void accept(int acceptor) throws IOException {
                 try {
                     limit.makeRoom();
-                } catch (InterruptedException stopping) {
+                } catch (InterruptedException _) {
                     return; // Jetty interrupts its acceptor to stop it, and the caller checks for that.
                 }
                 super.accept(acceptor);
@@ -122,7 +122,7 @@ final class Jetty {
                     /** The job is queued by now, so at the process's thread limit it waits for one of the other threads. */
                     @Override
                     protected void startThread() {
-                        var unused = ThreadLimit.tryStart(super::startThread);
+                        var _ = ThreadLimit.tryStart(super::startThread);
                     }
 
                     @Override

@@ -16,7 +16,7 @@ public final class Periodic {
     /** Runs the task until the executor is shut down, and logs each failure with {@code warning}. */
     public static void repeat(
             ScheduledExecutorService executor, long gapMillis, Runnable task, Logger log, String warning) {
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 () -> attempt(task, log, warning), gapMillis, gapMillis, TimeUnit.MILLISECONDS);
     }
 
@@ -43,9 +43,9 @@ public final class Periodic {
                 }
                 if (!extraRunDue && !isIdle.getAsBoolean()) {
                     try {
-                        var unused = executor.schedule(this::runExtra, BUSY_GAP_MILLIS, TimeUnit.MILLISECONDS);
+                        var _ = executor.schedule(this::runExtra, BUSY_GAP_MILLIS, TimeUnit.MILLISECONDS);
                         extraRunDue = true;
-                    } catch (RejectedExecutionException e) {
+                    } catch (RejectedExecutionException _) {
                         // The executor has been shut down.
                     }
                 }
@@ -58,7 +58,7 @@ public final class Periodic {
         }
         Sweep sweep = new Sweep();
         Runnable regular = sweep::run;
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 () -> attempt(regular, log, warning), 0, idleGapMillis, TimeUnit.MILLISECONDS);
     }
 
@@ -68,7 +68,7 @@ public final class Periodic {
         } catch (Throwable t) {
             try {
                 log.warn(warning, t);
-            } catch (Throwable loggingFailure) {
+            } catch (Throwable _) {
                 // Out of memory while logging.
             }
         }

@@ -33,7 +33,7 @@ public final class PortThreads {
         while (!(running = running()).isEmpty() && end - System.nanoTime() > 0) {
             try {
                 TimeUnit.NANOSECONDS.timedJoin(running.getFirst(), end - System.nanoTime());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted = true;
             }
         }

@@ -224,7 +224,7 @@ public final class Request {
             if (millis >= 1 && millis <= TIMEOUT_MAX_MILLIS) {
                 return millis;
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // Reported below, like a number out of range.
         }
         throw new IllegalArgumentException(

@@ -14,7 +14,7 @@ public interface Routes {
     int BODY_BYTES_MAX = 1 << 20;
 
     /** No routes. */
-    Routes NONE = (request, threads) -> null;
+    Routes NONE = (_, _) -> null;
 
     /**
      * Handles a request without blocking. The server may repeat a {@code GET} whose response had to wait for memory.
@@ -46,7 +46,7 @@ public interface Routes {
     /** Returns a route that answers {@code GET} and {@code HEAD} for one path. The handler must not block. */
     static Routes get(String path, Need need, Function<Request, Response> handler) {
         List<Route> table = List.of(new Route(
-                "GET", path, need, (request, threads) -> CompletableFuture.completedFuture(handler.apply(request))));
+                "GET", path, need, (request, _) -> CompletableFuture.completedFuture(handler.apply(request))));
         return new RouteTable() {
             @Override
             public List<Route> table() {

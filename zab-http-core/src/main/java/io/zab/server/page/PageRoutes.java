@@ -74,7 +74,7 @@ public final class PageRoutes implements RouteTable {
     }
 
     private void add(String path, Need need, Supplier<Response> reply) {
-        table.add(new Route("GET", path, need, (request, threads) -> serve(reply, threads)));
+        table.add(new Route("GET", path, need, (_, threads) -> serve(reply, threads)));
     }
 
     private static CompletableFuture<Response> serve(Supplier<Response> reply, Executor threads) {

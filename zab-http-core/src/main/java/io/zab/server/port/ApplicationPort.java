@@ -43,7 +43,7 @@ public final class ApplicationPort implements HttpPort {
                         managed.coordination(),
                         OwnershipLog.disabled(),
                         null,
-                        registry -> {});
+                        _ -> {});
             } else {
                 port.serveClient((ManagedClient) backend);
             }

@@ -84,7 +84,7 @@ public final class NodePort implements AutoCloseable {
         }
         server.serveSoon(
                 HealthRoutes.starting(this::starting),
-                (request, table) -> request.path().startsWith("/health/")
+                (request, _) -> request.path().startsWith("/health/")
                         ? Gate.Decision.ADMITTED
                         : Gate.Decision.rejected(Response.refused(request, 503, "Try again later: " + starting())));
     }

@@ -76,7 +76,7 @@ final class Call {
         try {
             // A time has no space, so one stands for the unencoded sign of an offset.
             return request.query().containsKey(parameter) ? Instant.parse(text.replace(' ', '+')) : null;
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw new Rejection(400, parameter + " is \"" + text + "\"; use a time such as 2030-01-31T09:00:00Z");
         }
     }
@@ -87,7 +87,7 @@ final class Call {
             if (number >= min && number <= max) {
                 return number;
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // Reported below, like a number out of range.
         }
         throw new Rejection(400, what + " is \"" + text + "\"; use a whole number from " + min + " to " + max);

@@ -119,7 +119,7 @@ final class ConfigRoutes {
                     ? call.inTime(first.reply)
                     : first.reply.completeOnTimeout(
                             () -> changes(after, List.of()), wait.toNanos(), TimeUnit.NANOSECONDS);
-            return event.whenComplete((reply, failure) -> watch.close()).thenApplyAsync(Supplier::get, call.threads());
+            return event.whenComplete((_, _) -> watch.close()).thenApplyAsync(Supplier::get, call.threads());
         });
     }
 

@@ -33,7 +33,7 @@ final class HoldRoutes {
                 state -> JsonList.of(
                         Json.object("holds", List.of()),
                         state.holders(name),
-                        holder -> 0,
+                        _ -> 0,
                         holder -> json(holder, state.lingerOf(name, holder.token()))));
     }
 

@@ -54,7 +54,7 @@ final class JobRoutes {
         String name = call.name(0, "job name");
         call.intends(ActionNames.of(action, name, Operations.ABSENT));
         return () -> call.inTime(call.operations(zab).perform(action, name, Operations.ABSENT, Operations.ABSENT, null))
-                .thenApply(done -> Call.ok("job", name));
+                .thenApply(_ -> Call.ok("job", name));
     }
 
     private Action release(Call call) {

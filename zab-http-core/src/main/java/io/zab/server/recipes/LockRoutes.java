@@ -72,7 +72,7 @@ final class LockRoutes {
 
     private static CompletableFuture<Response> poll(Call call, String id, RemoteLock lock) {
         long nanos = Math.min(call.leftNanos(), TimeUnit.MILLISECONDS.toNanos(LongPolls.WAIT_MAX_MILLIS));
-        return lock.awaitDecision(nanos).thenApply(decided -> {
+        return lock.awaitDecision(nanos).thenApply(_ -> {
             Optional<Hold> hold = lock.renew();
             return Response.json(
                     hold.isPresent() ? 200 : 202,
@@ -91,7 +91,7 @@ final class LockRoutes {
             if (!lock.end()) {
                 throw requests.gone(id);
             }
-            return call.inTime(lock.release()).thenApply(released -> Call.ok("request", id));
+            return call.inTime(lock.release()).thenApply(_ -> Call.ok("request", id));
         };
     }
 }

@@ -17,7 +17,7 @@ final class LongPolls {
             throw new Rejection(503, MAX + " requests are already waiting at this node. Use another node");
         }
         try {
-            return poll.get().whenComplete((result, failure) -> permits.release());
+            return poll.get().whenComplete((_, _) -> permits.release());
         } catch (RuntimeException e) {
             permits.release();
             throw e;

@@ -231,6 +231,6 @@ final class QueueRoutes {
         long id = call.id(1);
         call.intends(ActionNames.of(action, name, id));
         return () -> call.inTime(call.operations(zab).perform(action, name, id, Operations.ABSENT, null))
-                .thenApply(done -> Call.ok("id", Json.large(id)));
+                .thenApply(_ -> Call.ok("id", Json.large(id)));
     }
 }

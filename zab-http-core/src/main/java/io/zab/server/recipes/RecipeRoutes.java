@@ -121,7 +121,7 @@ public final class RecipeRoutes implements RouteTable {
             RecipeRoute.Action action = route.parser().apply(call);
             call.requireKnownInputs();
             CompletableFuture<Response> reply =
-                    route.needsQuorum() ? confirmQuorum(call).thenCompose(confirmed -> action.run()) : action.run();
+                    route.needsQuorum() ? confirmQuorum(call).thenCompose(_ -> action.run()) : action.run();
             return reply.exceptionally(thrown -> failure(thrown, write, request.token()));
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(failure(e, write, request.token()));

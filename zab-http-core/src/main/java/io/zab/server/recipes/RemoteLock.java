@@ -72,18 +72,18 @@ final class RemoteLock extends Handle {
             granted = attempt.thenApply(hold -> hold.orElseThrow(() ->
                     new Rejection(409, "The lock is busy: it was not granted within " + wait.toMillis() + " ms")));
         }
-        var unused = granted.thenCompose(hold -> prepare(hold, wait)).whenComplete(this::decide);
+        var _ = granted.thenCompose(hold -> prepare(hold, wait)).whenComplete(this::decide);
     }
 
     /** Runs to its end even if the client gives up, so that a stale marker delays only one request. */
     private CompletableFuture<Hold> prepare(Hold hold, @Nullable Duration wait) {
         ownership.begin(OwnershipLog.lock(name()), hold);
-        var unused = hold.lost().thenRun(() -> close(hold));
+        var _ = hold.lost().thenRun(() -> close(hold));
         byte[] ttlText = Long.toString(ttl.toMillis()).getBytes(StandardCharsets.UTF_8);
         return zab.config()
                 .get(marker)
                 .thenCompose(found -> awaitPreviousClient(found, wait))
-                .thenCompose(waited ->
+                .thenCompose(_ ->
                         zab.config().txn().ifHeld(hold).put(marker, ttlText).commit())
                 .handle((written, failure) -> {
                     if (failure == null && written.succeeded()) {
@@ -116,7 +116,7 @@ final class RemoteLock extends Handle {
         if (failure != null) {
             ready.completeExceptionally(failure);
         } else if (!ready.complete(hold)) {
-            var unused = free(hold);
+            var _ = free(hold);
         }
         endPolls();
     }
@@ -189,8 +189,8 @@ final class RemoteLock extends Handle {
                 .delete(marker)
                 .commit()
                 // A marker that could not be deleted only delays the next client.
-                .handle((deleted, failure) -> true)
-                .thenCompose(unused -> {
+                .handle((_, _) -> true)
+                .thenCompose(_ -> {
                     ownership.end(hold);
                     return hold.release();
                 });
@@ -203,6 +203,6 @@ final class RemoteLock extends Handle {
 
     @Override
     void expire() {
-        var unused = release();
+        var _ = release();
     }
 }

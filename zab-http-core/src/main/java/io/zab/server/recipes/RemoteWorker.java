@@ -59,7 +59,7 @@ final class RemoteWorker extends Handle implements WorkHandler {
 
     @Override
     void expire() {
-        var unused = drain();
+        var _ = drain();
     }
 
     @Override

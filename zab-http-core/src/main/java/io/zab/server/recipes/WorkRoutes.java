@@ -70,13 +70,13 @@ final class WorkRoutes {
         WorkGroup group = zab.workGroup(name(call));
         String item = call.name(1, "work item");
         int weight = (int) call.number("weight", 1, 1, WEIGHT_MAX);
-        return () -> call.inTime(group.put(item, weight)).thenApply(done -> Call.ok("item", item, "weight", weight));
+        return () -> call.inTime(group.put(item, weight)).thenApply(_ -> Call.ok("item", item, "weight", weight));
     }
 
     private Action remove(Call call) {
         WorkGroup group = zab.workGroup(name(call));
         String item = call.name(1, "work item");
-        return () -> call.inTime(group.remove(item)).thenApply(done -> Call.ok("item", item));
+        return () -> call.inTime(group.remove(item)).thenApply(_ -> Call.ok("item", item));
     }
 
     private Action join(Call call) {
@@ -87,12 +87,12 @@ final class WorkRoutes {
             RemoteWorker worker = new RemoteWorker(name, ttl, call.timeout(), ownership);
             String id = workers.add(worker);
             return call.inTime(worker.join(zab.workGroup(name), capacity))
-                    .whenComplete((joined, failure) -> {
+                    .whenComplete((_, failure) -> {
                         if (failure != null && worker.end()) {
                             worker.expire();
                         }
                     })
-                    .thenApply(joined -> renewed(id, worker));
+                    .thenApply(_ -> renewed(id, worker));
         };
     }
 
@@ -114,7 +114,7 @@ final class WorkRoutes {
         RemoteWorker worker = workers.get(name(call), id);
         return () -> {
             worker.end();
-            return call.inTime(worker.drain()).thenApply(drained -> Call.ok("worker", id));
+            return call.inTime(worker.drain()).thenApply(_ -> Call.ok("worker", id));
         };
     }
 }

@@ -37,7 +37,7 @@ class ApplicationGateTest {
     Path directory;
 
     private static Routes route(String path, Need need) {
-        return Routes.get(path, need, request -> Response.json(200, Map.of()));
+        return Routes.get(path, need, _ -> Response.json(200, Map.of()));
     }
 
     @BeforeEach

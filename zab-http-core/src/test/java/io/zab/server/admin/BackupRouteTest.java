@@ -45,7 +45,7 @@ class BackupRouteTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {
+            return _ -> {
                 for (Path directory : full) {
                     try (Stream<Path> files = Files.list(directory)) {
                         if (files.findAny().isPresent()) {

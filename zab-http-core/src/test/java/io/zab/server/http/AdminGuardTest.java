@@ -14,10 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AdminGuardTest {
     private final RouteTable guarded = () -> List.of(new Route(
-            "POST",
-            "/admin",
-            Need.ADMIN,
-            (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "done"))));
+            "POST", "/admin", Need.ADMIN, (_, _) -> CompletableFuture.completedFuture(Response.json(200, "done"))));
 
     private static Request request(String path, boolean fromLoopback, Map<String, String> headers) {
         return new Request(

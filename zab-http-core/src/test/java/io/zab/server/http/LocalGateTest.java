@@ -22,7 +22,7 @@ class LocalGateTest {
             route("DELETE", "/kv/{key}", Need.WRITE));
 
     private static Route route(String method, String path, Need need) {
-        return new Route(method, path, need, (request, threads) -> new CompletableFuture<>());
+        return new Route(method, path, need, (_, _) -> new CompletableFuture<>());
     }
 
     private boolean admits(String method, String path, boolean fromLoopback, Map<String, String> headers) {

@@ -77,7 +77,7 @@ class PortLimitsTest {
                 return !path.equals("/metrics");
             }
         };
-        server.serve(HealthRoutes.starting(() -> "starting").or(routes), (request, table) -> {
+        server.serve(HealthRoutes.starting(() -> "starting").or(routes), (request, _) -> {
             if (request.path().equals("/secret")) {
                 return Gate.Decision.rejected(Response.error(401, "no token"));
             }

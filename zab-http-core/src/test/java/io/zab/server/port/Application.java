@@ -96,7 +96,7 @@ final class Application implements AutoCloseable {
     }
 
     Application start() {
-        return start(builder -> {});
+        return start(_ -> {});
     }
 
     Application start(Consumer<ZabNodeBuilder> setup) {
@@ -107,7 +107,7 @@ final class Application implements AutoCloseable {
 
     /** Stops the node with an exception of its state machine. */
     void crash() throws Exception {
-        total.propose(-1L).handle((sum, failure) -> true).get(60, SECONDS);
+        total.propose(-1L).handle((_, _) -> true).get(60, SECONDS);
         RawClient.await("the node stops", () -> zab.node().status().failure() != null);
     }
 
@@ -123,7 +123,7 @@ final class Application implements AutoCloseable {
         RawClient.await(path + " answers " + status, () -> {
             try {
                 return ask("GET " + path).status() == status;
-            } catch (UncheckedIOException notListening) {
+            } catch (UncheckedIOException _) {
                 return false;
             }
         });

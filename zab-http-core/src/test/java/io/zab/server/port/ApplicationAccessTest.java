@@ -158,7 +158,7 @@ class ApplicationAccessTest {
         for (String queue : List.of("emails", "orders-" + SECRET, "x\",name=\"(other)\",\\" + SECRET)) {
             app.zab.queue(queue, Codec.longs()).offer(1L).get(60, SECONDS);
         }
-        app.zab.job("remind-" + SECRET, Schedule.every(Duration.ofDays(1))).run(run -> {});
+        app.zab.job("remind-" + SECRET, Schedule.every(Duration.ofDays(1))).run(_ -> {});
         RawClient.await(
                 "the job has a series",
                 () -> app.ask("GET /metrics", OPERATOR).body().contains("name=\"shop:remind-" + SECRET));

@@ -122,7 +122,7 @@ class ApplicationLifeTest {
     @Tag("integration")
     void closeEndsARequestThatWaitsForAQuorum() throws Exception {
         app.withVoters(3).withTokens().start();
-        try (RawClient unused = new RawClient(app.port).head("GET /config/keys/a?timeout=3000000", OPERATOR)) {
+        try (var _ = new RawClient(app.port).head("GET /config/keys/a?timeout=3000000", OPERATOR)) {
             app.zab.close();
 
             assertPortHasEnded(app.port);

@@ -21,7 +21,7 @@ record FixedRate(Duration period) implements Schedule {
         try {
             long start = Math.multiplyExact(Math.floorDiv(after.toEpochMilli(), millis), millis);
             return Optional.of(Instant.ofEpochMilli(Math.addExact(start, millis)));
-        } catch (ArithmeticException outOfRange) {
+        } catch (ArithmeticException _) {
             return Optional.empty();
         }
     }

@@ -37,17 +37,17 @@ class BatchAfterOverflowTest {
             assertThat(zab.lock("opens the session").acquireBlocking().isValid())
                     .isTrue();
             CompletableFuture<Void> submitted = new CompletableFuture<>();
-            var unused = cluster.node(1).readLocal(submitted::join);
+            var _ = cluster.node(1).readLocal(submitted::join);
             CompletableFuture<?> read;
             try {
-                IntStream.range(0, 2_000).forEach(i -> {
-                    var unusedSum = zab.counter("c").addAndGet(1);
+                IntStream.range(0, 2_000).forEach(_ -> {
+                    var _ = zab.counter("c").addAndGet(1);
                 });
                 cluster.await(
                         "a refusal for the standing backlog",
                         () -> zab.config()
                                 .put("k", new byte[200_000])
-                                .handle((revision, failure) -> String.valueOf(failure))
+                                .handle((_, failure) -> String.valueOf(failure))
                                 .completeOnTimeout("accepted", 100, TimeUnit.MILLISECONDS)
                                 .join()
                                 .contains("keep the node saturated"));
@@ -79,11 +79,11 @@ class BatchAfterOverflowTest {
                 }
             });
             CompletableFuture<Void> submitted = new CompletableFuture<>();
-            var unused = cluster.node(1).readLocal(submitted::join);
+            var _ = cluster.node(1).readLocal(submitted::join);
             List<CompletableFuture<Long>> sums;
             try {
                 sums = IntStream.range(0, 1_000)
-                        .mapToObj(i -> zab.counter("c").addAndGet(1))
+                        .mapToObj(_ -> zab.counter("c").addAndGet(1))
                         .toList();
                 cluster.await("most of the batch to be delayed", () -> delayed.get() >= 700);
             } finally {
@@ -109,18 +109,18 @@ class BatchAfterOverflowTest {
 
             // The apply thread completes no request while it waits for this read.
             CompletableFuture<Void> submitted = new CompletableFuture<>();
-            var unused = cluster.node(1).readLocal(submitted::join);
+            var _ = cluster.node(1).readLocal(submitted::join);
             List<CompletableFuture<Long>> batch;
             try {
                 var large = IntStream.range(0, 11)
-                        .mapToObj(i -> zab.config().put("k", new byte[200_000]))
+                        .mapToObj(_ -> zab.config().put("k", new byte[200_000]))
                         .toList();
                 assertThat(large.get(10))
                         .failsWithin(Callers.LONG)
                         .withThrowableThat()
                         .withCauseInstanceOf(OverloadedException.class);
                 batch = IntStream.range(0, 2_000)
-                        .mapToObj(i -> zab.counter("c").addAndGet(1))
+                        .mapToObj(_ -> zab.counter("c").addAndGet(1))
                         .toList();
             } finally {
                 submitted.complete(null);

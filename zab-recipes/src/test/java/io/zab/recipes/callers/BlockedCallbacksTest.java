@@ -77,7 +77,7 @@ class BlockedCallbacksTest {
                     (zab, item) -> zab.config()
                             .as(Codec.strings())
                             .get(item)
-                            .thenCompose(entry -> zab.counter("c").addAndGet(1))
+                            .thenCompose(_ -> zab.counter("c").addAndGet(1))
                             .runAfterBoth(zab.counter("d").get(), () -> {})
                             .join());
         } finally {
@@ -104,7 +104,7 @@ class BlockedCallbacksTest {
 
     @Test
     void everyRecipeAnswersItsWaitersWhileTheExecutorRunsNothing() throws Exception {
-        try (TestCluster<Coordination> cluster = Callers.cluster(1, Callers.LONG_LEASE.executor(task -> {}))) {
+        try (TestCluster<Coordination> cluster = Callers.cluster(1, Callers.LONG_LEASE.executor(_ -> {}))) {
             Coordination zab = cluster.get(1);
             zab.lock("a").tryAcquire(Callers.LONG).get().orElseThrow().release().get();
             WorkQueue<String> queue = zab.queue("q", Codec.strings());
@@ -128,10 +128,10 @@ class BlockedCallbacksTest {
 
     @Test
     void waiterDoesNotRunAStageOfTheSameFuture() throws Exception {
-        try (TestCluster<Coordination> cluster = Callers.cluster(1, Callers.LONG_LEASE.executor(task -> {}))) {
+        try (TestCluster<Coordination> cluster = Callers.cluster(1, Callers.LONG_LEASE.executor(_ -> {}))) {
             Hold first = cluster.get(1).lock("a").acquireBlocking();
             CompletableFuture<Hold> next = cluster.get(1).lock("a").acquire();
-            CompletableFuture<Thread> stage = next.thenApply(hold -> Thread.currentThread());
+            CompletableFuture<Thread> stage = next.thenApply(_ -> Thread.currentThread());
             first.close();
             assertThat(next.get().isValid()).isTrue();
             assertThat(stage.get()).isNotSameAs(Thread.currentThread());

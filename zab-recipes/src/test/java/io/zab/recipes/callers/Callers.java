@@ -21,7 +21,7 @@ final class Callers {
     private Callers() {}
 
     static TestCluster<Coordination> cluster(int size, CoordinationOptions options) {
-        return cluster(size, options, builder -> {});
+        return cluster(size, options, _ -> {});
     }
 
     static TestCluster<Coordination> cluster(int size, CoordinationOptions options, Consumer<ZabNodeBuilder> change) {

@@ -76,7 +76,7 @@ class ExpiredGetTest {
     void callerThatRetriesDoesNotQueueBehindItsExpiredRequests() {
         Hold holder = cluster.await(cluster.zab(1).lock("a").acquire());
         for (int i = 0; i < 20; i++) {
-            var unused = expireGet(cluster.zab(2).lock("a").acquire());
+            var _ = expireGet(cluster.zab(2).lock("a").acquire());
         }
         CompletableFuture<Hold> latest = cluster.zab(2).lock("a").acquire();
         holder.close();
@@ -99,7 +99,7 @@ class ExpiredGetTest {
     @Test
     void uncollectedMessageReturnsWithoutLosingAnAttempt() {
         WorkQueue<String> queue = cluster.zab(1).queue("q", Codec.strings(), QueueOptions.defaults());
-        var unused = expireGet(queue.take(Duration.ofSeconds(1), LONG));
+        var _ = expireGet(queue.take(Duration.ofSeconds(1), LONG));
         cluster.await(queue.offer("m"));
         assertThat(cluster.await(queue.take(LONG, LONG))).map(Delivery::attempt).hasValue(1);
     }

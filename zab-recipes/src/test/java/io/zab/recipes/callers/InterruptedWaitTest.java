@@ -48,7 +48,7 @@ class InterruptedWaitTest {
                 () -> lock.acquire().thenApply(Hold::token).get(),
                 () -> zab.config()
                         .getLocal("k")
-                        .thenCompose(entry -> lock.acquire())
+                        .thenCompose(_ -> lock.acquire())
                         .get());
         waits.forEach(this::interrupt);
         holder.close();
@@ -59,9 +59,8 @@ class InterruptedWaitTest {
     void interruptWithdrawsARequestThatAStageMakesLaterButNotThatOfAnotherStage() throws Exception {
         Hold holder = zab.lock("a").acquireBlocking();
         CompletableFuture<Void> gate = holder.lost();
-        CompletableFuture<Hold> abandoned =
-                gate.thenCompose(any -> zab.lock("a").acquire());
-        CompletableFuture<Hold> sibling = gate.thenCompose(any -> zab.lock("b").acquire());
+        CompletableFuture<Hold> abandoned = gate.thenCompose(_ -> zab.lock("a").acquire());
+        CompletableFuture<Hold> sibling = gate.thenCompose(_ -> zab.lock("b").acquire());
         interrupt(abandoned::get);
         gate.complete(null);
         holder.close();

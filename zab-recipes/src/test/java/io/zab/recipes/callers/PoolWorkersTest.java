@@ -3,7 +3,6 @@ package io.zab.recipes.callers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Coordination;
-import io.zab.recipes.Hold;
 import io.zab.testkit.cluster.TestCluster;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,7 +35,7 @@ class PoolWorkersTest {
     private void runAll(int count, Callable<?> task) throws Exception {
         List<CompletableFuture<Void>> tasks = CompletableFuture.supplyAsync(
                         () -> IntStream.range(0, count)
-                                .mapToObj(i -> CompletableFuture.runAsync(() -> call(task), pool))
+                                .mapToObj(_ -> CompletableFuture.runAsync(() -> call(task), pool))
                                 .toList(),
                         pool)
                 .get();
@@ -57,10 +56,10 @@ class PoolWorkersTest {
     void tasksThatEachTakeALockAllFinish() throws Exception {
         AtomicInteger granted = new AtomicInteger();
         runAll(40, () -> {
-            try (Hold unused = zab.lock("a").acquireBlocking()) {
+            try (var _ = zab.lock("a").acquireBlocking()) {
                 granted.incrementAndGet();
             }
-            try (Hold unused = zab.lock("a").acquire().join()) {
+            try (var _ = zab.lock("a").acquire().join()) {
                 return granted.incrementAndGet();
             }
         });

@@ -77,7 +77,7 @@ class SaturatedNodeTest {
                 .isTrue();
         assertThat(zab.config().register("r", new byte[1]).registered().get()).isPositive();
         CountDownLatch runs = new CountDownLatch(3);
-        zab.job("j", Schedule.every(Duration.ofMillis(5))).run(run -> runs.countDown());
+        zab.job("j", Schedule.every(Duration.ofMillis(5))).run(_ -> runs.countDown());
         assertThat(runs.await(30, SECONDS)).isTrue();
         assertThat(cluster.node(1).status().outstandingRequests()).isPositive();
     }
@@ -111,7 +111,7 @@ class SaturatedNodeTest {
         List<CompletableFuture<Hold>> requests;
         // The apply thread completes no request while it waits for this read.
         CompletableFuture<Void> submitted = new CompletableFuture<>();
-        var unused = cluster.node(1).readLocal(submitted::join);
+        var _ = cluster.node(1).readLocal(submitted::join);
         try {
             requests = IntStream.range(0, MountHost.CONTROL_PERMITS / 2)
                     .mapToObj(i -> zab.lock("l" + i).acquire())
@@ -135,9 +135,9 @@ class SaturatedNodeTest {
     }
 
     private void retry(int times, CompletableFuture<Throwable> last) {
-        var unused = zab.counter("c")
+        var _ = zab.counter("c")
                 .addAndGet(1)
-                .handle((result, failure) -> {
+                .handle((_, failure) -> {
                     if (times == 0) {
                         return last.complete(failure);
                     }

@@ -72,7 +72,7 @@ class SharedResultsTest {
     void pollingForALossKeepsNoFuturesButStagesAreKept() {
         Hold hold = hold();
         AtomicInteger notified = new AtomicInteger();
-        var unusedEarly = hold.lost().thenRun(notified::incrementAndGet);
+        var _ = hold.lost().thenRun(notified::incrementAndGet);
         WeakReference<?> polled = new WeakReference<>(hold.lost());
         addStageAfterManyPolls(hold, notified::incrementAndGet);
         System.gc();
@@ -88,6 +88,6 @@ class SharedResultsTest {
         for (int i = 0; i < 10_000; i++) {
             assertThat(hold.lost().isDone()).isFalse();
         }
-        var unused = lost.thenRun(stage);
+        var _ = lost.thenRun(stage);
     }
 }

@@ -162,7 +162,7 @@ class SkippedStageTest {
     void secondLockOfAComposedChainIsReleased() {
         Hold holder = take("b");
         CompletableFuture<Void> chain =
-                request("a").thenCompose(first -> request("b")).thenAccept(received::add);
+                request("a").thenCompose(_ -> request("b")).thenAccept(received::add);
         cluster.run();
         timeOut(chain);
 
@@ -175,7 +175,7 @@ class SkippedStageTest {
     @Test
     void timedOutCombinationKeepsItsGrantedLockAndWithdrawsTheOther() {
         Hold holder = take("b");
-        CompletableFuture<Boolean> both = request("a").thenCombine(request("b"), (a, b) -> received.add(a));
+        CompletableFuture<Boolean> both = request("a").thenCombine(request("b"), (a, _) -> received.add(a));
         cluster.run();
         timeOut(both);
 
@@ -189,7 +189,7 @@ class SkippedStageTest {
     void callerThatRetriesDoesNotQueueBehindItsTimedOutChains() {
         Hold holder = take("a");
         for (int i = 0; i < 20; i++) {
-            timeOut(request("a").exceptionally(failure -> null).thenAccept(received::add));
+            timeOut(request("a").exceptionally(_ -> null).thenAccept(received::add));
         }
         CompletableFuture<Hold> latest = request("a");
         holder.close();
@@ -226,7 +226,7 @@ class SkippedStageTest {
                 ends.add(consume(source, random));
             }
             Runnable endSome =
-                    () -> ends.stream().filter(end -> random.nextBoolean()).forEach(end -> {
+                    () -> ends.stream().filter(_ -> random.nextBoolean()).forEach(end -> {
                         switch (random.nextInt(3)) {
                             case 0 -> timeOut(end);
                             case 1 -> end.cancel(true);
@@ -264,8 +264,8 @@ class SkippedStageTest {
     private CompletableFuture<Hold> relay(CompletableFuture<Hold> source, Random random) {
         return switch (random.nextInt(4)) {
             case 0 -> source.copy();
-            case 1 -> source.exceptionally(failure -> null);
-            case 2 -> source.exceptionallyAsync(failure -> null, busyPool::add);
+            case 1 -> source.exceptionally(_ -> null);
+            case 2 -> source.exceptionallyAsync(_ -> null, busyPool::add);
             default -> source.exceptionallyCompose(CompletableFuture::failedFuture);
         };
     }
@@ -277,13 +277,13 @@ class SkippedStageTest {
             case 0 -> source.thenAccept(received::add);
             case 1 -> source.thenAcceptAsync(received::add, busyPool::add);
             case 2 -> source.thenApplyAsync(receive, busyPool::add);
-            case 3 -> source.handleAsync((hold, failure) -> received.add(hold), busyPool::add);
-            case 4 -> source.whenComplete((hold, failure) -> received.add(hold));
+            case 3 -> source.handleAsync((hold, _) -> received.add(hold), busyPool::add);
+            case 4 -> source.whenComplete((hold, _) -> received.add(hold));
             case 5 -> source.thenComposeAsync(receive.andThen(CompletableFuture::completedFuture), busyPool::add);
-            case 6 -> source.thenCombine(never, (hold, other) -> received.add(hold));
+            case 6 -> source.thenCombine(never, (hold, _) -> received.add(hold));
             case 7 ->
                 source.thenAcceptBothAsync(
-                        CompletableFuture.completedFuture(1), (hold, other) -> received.add(hold), busyPool::add);
+                        CompletableFuture.completedFuture(1), (hold, _) -> received.add(hold), busyPool::add);
             case 8 -> source.applyToEitherAsync(never, receive, busyPool::add);
             case 9 -> source.thenRunAsync(() -> received.add(source.join()), busyPool::add);
             case 10 -> source.thenApply(receive).thenRun(() -> {});

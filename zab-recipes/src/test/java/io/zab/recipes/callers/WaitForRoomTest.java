@@ -39,19 +39,19 @@ class WaitForRoomTest {
         try (TestCluster<Coordination> cluster = cluster(true)) {
             Coordination zab = cluster.get(1);
             Callers.Caller<List<Long>> rival =
-                    Callers.start(() -> results(i -> zab.counter("c").addAndGet(1)));
+                    Callers.start(() -> results(_ -> zab.counter("c").addAndGet(1)));
             assertThat(results(i -> zab.lock("l" + i).acquire())).allMatch(hold -> hold.isValid());
             assertThat(results(i -> zab.queue("q", Codec.strings()).offer("m" + i)))
                     .isSorted();
-            assertThat(results(i -> zab.queue("q", Codec.strings()).take(Callers.LONG, Callers.LONG)))
+            assertThat(results(_ -> zab.queue("q", Codec.strings()).take(Callers.LONG, Callers.LONG)))
                     .map(delivery -> delivery.orElseThrow().id())
                     .isSorted();
-            assertThat(results(i ->
+            assertThat(results(_ ->
                             zab.config().txn().putEphemeral("k", new byte[1]).commit()))
                     .map(TxnResult::revision)
                     .isSorted();
-            assertThat(results(i -> zab.config().get("k"))).allMatch(entry -> entry.isPresent());
-            assertThat(results(i -> zab.latch("latch", 1).await(Duration.ZERO))).containsOnly(false);
+            assertThat(results(_ -> zab.config().get("k"))).allMatch(entry -> entry.isPresent());
+            assertThat(results(_ -> zab.latch("latch", 1).await(Duration.ZERO))).containsOnly(false);
             assertThat(results(i -> zab.config().register("r" + i, new byte[1]).registered()))
                     .isSorted();
             assertThat(rival.result().get()).isSorted().endsWith((long) REQUESTS);
@@ -64,7 +64,7 @@ class WaitForRoomTest {
             Coordination zab = cluster.get(1);
             cluster.isolate(1);
             IntStream.range(0, 8)
-                    .forEach(i -> assertThat(zab.counter("c").addAndGet(1)).isNotDone());
+                    .forEach(_ -> assertThat(zab.counter("c").addAndGet(1)).isNotDone());
             var blocked = Callers.startBlocked(
                     cluster, () -> zab.counter("c").addAndGet(1).join());
             assertThat(zab.config().getLocal("k").get()).isEmpty();
@@ -79,7 +79,7 @@ class WaitForRoomTest {
             Coordination zab = cluster.get(1);
             cluster.isolate(1);
             IntStream.range(0, 8)
-                    .forEach(i -> assertThat(zab.counter("c").addAndGet(1)).isNotDone());
+                    .forEach(_ -> assertThat(zab.counter("c").addAndGet(1)).isNotDone());
             assertThatThrownBy(zab.counter("c").addAndGet(1)::get).hasCauseInstanceOf(OverloadedException.class);
         }
     }

@@ -61,10 +61,10 @@ class WithHoldTest {
 
     @Test
     void releasesIfTheFunctionThrowsOrReturnsNull() {
-        CompletableFuture<String> thrown = lock.withHold(hold -> {
+        CompletableFuture<String> thrown = lock.withHold(_ -> {
             throw new AssertionError("planned");
         });
-        CompletableFuture<String> empty = lock.withHold(hold -> null);
+        CompletableFuture<String> empty = lock.withHold(_ -> null);
         cluster.advance(Duration.ofMillis(100));
 
         assertThat(isHeld()).isFalse();
@@ -102,7 +102,7 @@ class WithHoldTest {
     @Test
     void timeoutOfTheOutermostCallKeepsNestedLocksUntilTheWorkEnds() {
         FencedLock inner = cluster.zab(2).lock("inner");
-        CompletableFuture<String> result = lock.withHold(outer -> inner.withHold(this::start));
+        CompletableFuture<String> result = lock.withHold(_ -> inner.withHold(this::start));
         cluster.advance(Duration.ofMillis(100));
 
         assertThat(warningsAfter(() -> result.completeExceptionally(new TimeoutException())))
@@ -134,7 +134,7 @@ class WithHoldTest {
 
     @Test
     void warnsOfAnUnusedHoldWhoseStageTimedOutAfterTheGrant() {
-        CompletableFuture<Void> queued = lock.acquire().thenAcceptAsync(started::add, task -> {});
+        CompletableFuture<Void> queued = lock.acquire().thenAcceptAsync(started::add, _ -> {});
         assertThat(isHeld()).isTrue();
 
         List<String> warnings = warningsAfter(() -> queued.completeExceptionally(new TimeoutException()));

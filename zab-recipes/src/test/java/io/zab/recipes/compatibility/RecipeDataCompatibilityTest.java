@@ -166,7 +166,7 @@ class RecipeDataCompatibilityTest {
         assertThat(returned).succeedsWithin(DEADLINE).isEqualTo("tenant");
         assertThat(stranger).isNotDone();
 
-        Version2Fixture.trigger(cluster, "failed", run -> {});
+        Version2Fixture.trigger(cluster, "failed", _ -> {});
         cluster.await(
                 "the job runs again",
                 () -> Version2Fixture.status(zab, "failed").lastSuccessTime().isPresent());
@@ -209,7 +209,7 @@ class RecipeDataCompatibilityTest {
 
         // The job's owner had only a default name, so another application takes the job over.
         CompletableFuture<Void> ran = new CompletableFuture<>();
-        Version2Fixture.trigger(cluster, Version4Fixture.LAPSING_JOB, run -> ran.complete(null));
+        Version2Fixture.trigger(cluster, Version4Fixture.LAPSING_JOB, _ -> ran.complete(null));
         assertThat(ran).succeedsWithin(DEADLINE);
     }
 

@@ -54,7 +54,7 @@ public final class RecipeFixtureWriter {
     public static void main(String[] args) throws IOException {
         Path out = Files.createDirectories(Path.of(args[1]));
         RecipeFixtureWriter writer = new RecipeFixtureWriter(args[0].equals("backup") ? Path.of(args[2]) : out);
-        try (TestCluster<Coordination> cluster = writer.cluster) {
+        try (var _ = writer.cluster) {
             switch (args[0]) {
                 case "snapshot" -> writer.writeSnapshot(out);
                 case "log-tail" -> writer.writeLogTail(out);
@@ -151,11 +151,11 @@ public final class RecipeFixtureWriter {
     }
 
     private void queueWaiters(Coordination zab) {
-        var unusedArrival = zab.barrier("round", 2).arrive(LONG);
-        var unusedLock = zab.lock("lock").tryAcquire(LONG);
-        var unusedWriter = zab.readWriteLock("rw").write().acquire();
-        var unusedPermits = zab.semaphore("permits", 3).acquire(2);
-        var unusedCandidate = zab.election("election").campaign();
+        var _ = zab.barrier("round", 2).arrive(LONG);
+        var _ = zab.lock("lock").tryAcquire(LONG);
+        var _ = zab.readWriteLock("rw").write().acquire();
+        var _ = zab.semaphore("permits", 3).acquire(2);
+        var _ = zab.election("election").campaign();
         cluster.await(() -> zab.overview().locks().stream()
                         .filter(lock -> !lock.waiters().isEmpty())
                         .count()

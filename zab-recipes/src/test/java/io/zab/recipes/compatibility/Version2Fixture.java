@@ -87,16 +87,16 @@ final class Version2Fixture {
         long token = cluster.get(2).lock("revoked").acquire().join().token();
         cluster.restart(2);
         cluster.ids().forEach(cluster::awaitReady);
-        var unused = zab.lock("revoked").forceRelease(token);
+        var _ = zab.lock("revoked").forceRelease(token);
         cluster.await(() -> zab.lock("revoked").holders().join().get(0).revoked());
     }
 
     private static void writeJobs(TestCluster<Coordination> cluster, Coordination zab) {
-        trigger(cluster, "paused", run -> {});
+        trigger(cluster, "paused", _ -> {});
         cluster.await(() -> status(zab, "paused").lastRun().isPresent());
         zab.jobControl("paused").pause().join();
 
-        JobRunner undeployed = trigger(cluster, "failed", run -> {
+        JobRunner undeployed = trigger(cluster, "failed", _ -> {
             throw new IllegalStateException("planned failure");
         });
         cluster.await(() -> status(zab, "failed").lastRun().isPresent());

@@ -53,7 +53,7 @@ final class Version3Fixture {
         shop.config().put("app/limit", new byte[] {9}).join();
 
         shop.job("sweep", Schedule.fixedDelay(LONG), JobOptions.defaults().initialDelay(LONG))
-                .run(run -> {});
+                .run(_ -> {});
         cluster.await(() -> shop.jobControl("sweep").status().join().isPresent());
     }
 

@@ -54,7 +54,7 @@ final class Version4Fixture {
         Setting<Long> rejected = zab.config().setting("port", Codec.longs(), 80L);
         cluster.await(() -> rejected.error().isPresent());
 
-        cluster.get(3).job(LAPSING_JOB, Version2Fixture.RARELY).run(run -> {});
+        cluster.get(3).job(LAPSING_JOB, Version2Fixture.RARELY).run(_ -> {});
         cluster.await(() -> zab.jobControl(LAPSING_JOB).status().join().isPresent());
     }
 

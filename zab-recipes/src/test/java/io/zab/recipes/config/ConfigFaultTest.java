@@ -40,7 +40,7 @@ class ConfigFaultTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -53,7 +53,7 @@ class ConfigFaultTest {
         return TestCluster.start(size, (id, builder) -> {
             Coordination zab = Coordination.create(options);
             builder.mount(zab.mount())
-                    .stateMachine(new Padding(restores.computeIfAbsent(id, any -> new AtomicInteger())))
+                    .stateMachine(new Padding(restores.computeIfAbsent(id, _ -> new AtomicInteger())))
                     .snapshotEvery(10, 1 << 20)
                     .segmentBytes(64 << 10);
             return zab.config();

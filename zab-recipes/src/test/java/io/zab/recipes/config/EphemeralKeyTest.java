@@ -287,7 +287,7 @@ class EphemeralKeyTest {
     void returningRegistrationDoesNotOverwriteALaterWrite() {
         register(owner, "a", "1");
 
-        var unused = other.delete("a");
+        var _ = other.delete("a");
         cluster.await(other.put("a", bytes("2")));
         cluster.advance(PAST_EXPIRY);
 
@@ -343,7 +343,7 @@ class EphemeralKeyTest {
         register(owner, "a", "1");
         cluster.node(2).rejections = 1;
 
-        var unused = other.put("a", bytes("2"));
+        var _ = other.put("a", bytes("2"));
         cluster.await(other.put("a", bytes("3")));
         cluster.advance(PAST_EXPIRY);
 
@@ -355,7 +355,7 @@ class EphemeralKeyTest {
         register(owner, "a", "1");
         cluster.await(other.txn().putEphemeral("b", bytes("0")).commit());
 
-        var unused = other.put("a", bytes("2"));
+        var _ = other.put("a", bytes("2"));
         cluster.await(other.txn().putEphemeral("a", bytes("3")).commit());
         cluster.advance(PAST_EXPIRY);
 
@@ -366,7 +366,7 @@ class EphemeralKeyTest {
     void newRegistrationReplacesAnEarlierPermanentValue() {
         register(owner, "b", "0");
 
-        var unused = other.put("a", bytes("1"));
+        var _ = other.put("a", bytes("1"));
         register(owner, "a", "2");
         loseSession();
 
@@ -386,7 +386,7 @@ class EphemeralKeyTest {
         loseSession();
         assertThat(watcher.calls).endsWith("a:4>-", "a:->4");
 
-        var unused = owner.put("a", bytes("6"));
+        var _ = owner.put("a", bytes("6"));
         registration.close();
         cluster.run();
         assertThat(watcher.copy).containsOnlyKeys("b");
@@ -440,8 +440,8 @@ class EphemeralKeyTest {
     @Test
     void lastOfSeveralUpdatesAndPutsStaysRegistered() {
         Registration registration = owner.register("a", bytes("1"));
-        var unusedFirst = registration.update(bytes("2"));
-        var unusedPut = owner.put("a", bytes("3"));
+        var _ = registration.update(bytes("2"));
+        var _ = owner.put("a", bytes("3"));
         cluster.await(registration.update(bytes("4")));
 
         loseSession();

@@ -31,8 +31,8 @@ class RecordingWatcher implements Watcher {
 
     @Override
     public void onChanges(List<Change> changes) {
-        changes.forEach(change ->
-                copy.compute(change.key(), (key, old) -> change.after().orElse(null)));
+        changes.forEach(
+                change -> copy.compute(change.key(), (_, _) -> change.after().orElse(null)));
         calls.add(changes.stream()
                 .map(change -> change.key() + ":" + show(change.before()) + ">" + show(change.after()))
                 .collect(Collectors.joining(" ")));

@@ -34,7 +34,7 @@ class IdleStopTest {
     private final List<Runnable> handlers = new ArrayList<>();
 
     private QueueConsumer consume() {
-        QueueConsumer consumer = queue.consume(4, ConsumerOptions.defaults().executor(handlers::add), mail -> {});
+        QueueConsumer consumer = queue.consume(4, ConsumerOptions.defaults().executor(handlers::add), _ -> {});
         cluster.advance(SECOND);
         return consumer;
     }

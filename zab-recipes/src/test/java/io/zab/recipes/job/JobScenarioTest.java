@@ -342,7 +342,7 @@ class JobScenarioTest {
 
     @Test
     void scheduleThatMisbehavesAtFirstIsRejected() {
-        for (Schedule bad : List.of(schedule(Optional::of), schedule(after -> null))) {
+        for (Schedule bad : List.of(schedule(Optional::of), schedule(_ -> null))) {
             assertThatThrownBy(() -> job.deploy(1, bad, DEFAULTS))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("The schedule \"custom\" of job \"report\" is invalid");
@@ -504,7 +504,7 @@ class JobScenarioTest {
     }
 
     private static JobTask report(List<Integer> target, int shard) {
-        return run -> target.add(shard);
+        return _ -> target.add(shard);
     }
 
     @Test
@@ -527,12 +527,12 @@ class JobScenarioTest {
                 .hasMessageContaining("every PT10S");
         assertThatThrownBy(() -> cluster.zab(1)
                         .job(ScriptedJob.NAME, TEN_SECONDS, DEFAULTS)
-                        .run(run -> {}))
+                        .run(_ -> {}))
                 .hasMessageContaining("another task");
         job.advanceTo(11);
         assertThat(job.seconds()).containsExactly(10L);
 
-        var unused = first.stop();
+        var _ = first.stop();
         job.deploy(1, other, DEFAULTS);
         job.advanceTo(18);
         assertThat(job.starts).hasSize(2);
@@ -543,7 +543,7 @@ class JobScenarioTest {
         job.returnsAtOnce = false;
         LocalRunner runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(11);
-        var unused = runner.stop();
+        var _ = runner.stop();
         runner.stopWithin(Duration.ofSeconds(30));
         job.advanceTo(40);
         assertThat(job.interrupts).isZero();

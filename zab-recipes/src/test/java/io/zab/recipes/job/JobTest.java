@@ -54,7 +54,7 @@ class JobTest {
     void taskThatThrowsAnErrorDoesNotStopTheNextRun() throws Exception {
         try (TestCluster<Coordination> cluster = start(1)) {
             CountDownLatch first = new CountDownLatch(1);
-            cluster.get(1).job("job", OFTEN).run(run -> {
+            cluster.get(1).job("job", OFTEN).run(_ -> {
                 if (first.getCount() > 0) {
                     first.countDown();
                     throw new StackOverflowError("expected by the test");
@@ -73,7 +73,7 @@ class JobTest {
             JobOptions patient = JobOptions.defaults().stopTimeout(Duration.ofDays(1));
             runner.complete(cluster.get(1)
                     .job("job", OFTEN, patient)
-                    .run(run -> runner.get().close()));
+                    .run(_ -> runner.get().close()));
 
             cluster.await(() -> status(cluster.get(1)).nodes().isEmpty());
             assertThat(status(cluster.get(1)).runs(Outcome.SUCCEEDED)).isEqualTo(1);
@@ -86,7 +86,7 @@ class JobTest {
             CountDownLatch finish = new CountDownLatch(1);
             CountDownLatch running = new CountDownLatch(1);
             JobOptions patient = JobOptions.defaults().stopTimeout(Duration.ofDays(1));
-            JobRunner runner = cluster.get(1).job("job", OFTEN, patient).run(run -> {
+            JobRunner runner = cluster.get(1).job("job", OFTEN, patient).run(_ -> {
                 running.countDown();
                 finish.await();
             });
@@ -125,7 +125,7 @@ class JobTest {
 
             assertThat(validAtInterrupt.get()).isFalse();
             runner.stop().get();
-            assertThatThrownBy(() -> job.run(run -> {})).isInstanceOf(NodeClosedException.class);
+            assertThatThrownBy(() -> job.run(_ -> {})).isInstanceOf(NodeClosedException.class);
         }
     }
 

@@ -68,7 +68,7 @@ class ManyJobsTest {
         });
         cluster.zab(1)
                 .job("j", Schedule.fixedDelay(Duration.ofDays(1)), options)
-                .run(run -> {});
+                .run(_ -> {});
         job.advanceTo(1);
 
         assertThat(underMonitor).containsExactly(false);

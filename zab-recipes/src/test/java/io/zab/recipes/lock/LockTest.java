@@ -194,7 +194,7 @@ class LockTest {
         Hold hold = zab.lock("blocking").acquireBlocking();
         CompletableFuture<Long> sum = zab.lock("blocking")
                 .acquire()
-                .thenApply(next -> zab.counter("blocking-count").addAndGet(1).join());
+                .thenApply(_ -> zab.counter("blocking-count").addAndGet(1).join());
         hold.close();
         cluster.await(sum::isDone); // A thread in get() could run the stage itself.
         assertThat(sum.get()).isOne();

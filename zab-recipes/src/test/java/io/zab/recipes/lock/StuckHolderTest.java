@@ -27,7 +27,7 @@ class StuckHolderTest {
 
     /** Queues on node 3. The result tells whether the earlier hold was still valid at the grant. */
     private CompletableFuture<Boolean> overlapWith(Hold earlier) {
-        CompletableFuture<Boolean> overlap = lock(3).acquire().thenApply(next -> earlier.isValid());
+        CompletableFuture<Boolean> overlap = lock(3).acquire().thenApply(_ -> earlier.isValid());
         cluster.run();
         return overlap;
     }

@@ -175,7 +175,7 @@ class ConsumerScenarioTest {
     @Test
     void handlerIsInterruptedWhenItsLeaseCouldNotBeExtended() {
         options = options.lease(Duration.ofMillis(900));
-        consumeOne(delivery -> {
+        consumeOne(_ -> {
             cluster.node(2).connected = false;
             cluster.advance(Duration.ofMillis(950));
             seen.add(Thread.currentThread().isInterrupted());
@@ -212,7 +212,7 @@ class ConsumerScenarioTest {
     @Test
     void handlerThatReturnsAfterItsTimeoutIsRetried() {
         options = options.handlerTimeout(SECOND);
-        consumeOne(delivery -> {
+        consumeOne(_ -> {
             cluster.advance(Duration.ofSeconds(2));
             seen.add(Thread.currentThread().isInterrupted());
         });
@@ -282,7 +282,7 @@ class ConsumerScenarioTest {
 
         consumer = cluster.zab(2)
                 .queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(1))
-                .consume(3, options, delivery -> {
+                .consume(3, options, _ -> {
                     throw new IOException();
                 });
         runHandlers();
@@ -292,7 +292,7 @@ class ConsumerScenarioTest {
 
     @Test
     void executorThatRejectsCostsTheMessageNoAttempt() {
-        options = options.executor(task -> {
+        options = options.executor(_ -> {
             throw new RejectedExecutionException();
         });
         consumeOne(delivery -> seen.add(delivery.value()));
@@ -318,7 +318,7 @@ class ConsumerScenarioTest {
     @Test
     void stopInterruptsAHandlerAtTheCloseTimeoutAndItsMessageReturns() {
         options = options.closeTimeout(Duration.ofSeconds(5));
-        consumeOne(delivery -> {
+        consumeOne(_ -> {
             seen.add(cluster.advanceUntil(consumer.stop()).toSeconds());
             seen.add(Thread.currentThread().isInterrupted());
         });
@@ -334,7 +334,7 @@ class ConsumerScenarioTest {
         assertThat(cluster.logSize()).as("records of an idle consumer").isLessThan(100);
 
         for (int i = 0; i < 10_010; i++) {
-            var unused = queue(1).offer("job");
+            var _ = queue(1).offer("job");
         }
         cluster.run();
         assertThat(handlers).hasSize(10_000);
@@ -346,7 +346,7 @@ class ConsumerScenarioTest {
 
     @Test
     void invalidArgumentsNameTheValue() {
-        assertThatThrownBy(() -> queue(1).consume(0, delivery -> {})).hasMessageContaining("\"jobs\" is 0");
+        assertThatThrownBy(() -> queue(1).consume(0, _ -> {})).hasMessageContaining("\"jobs\" is 0");
         assertThatThrownBy(() -> options.lease(Duration.ZERO)).hasMessageContaining("lease is PT0S");
         assertThatThrownBy(() -> options.backoff(SECOND, Duration.ZERO)).hasMessageContaining("maximum back-off");
         assertThatThrownBy(() -> options.closeTimeout(SECOND.negated())).hasMessageContaining("closeTimeout");

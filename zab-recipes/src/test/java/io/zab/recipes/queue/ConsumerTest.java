@@ -43,12 +43,12 @@ class ConsumerTest {
             WorkQueue<String> queue = queue(cluster, 1);
             CountDownLatch started = new CountDownLatch(200);
             CountDownLatch proceed = new CountDownLatch(1);
-            QueueConsumer consumer = queue.consume(200, delivery -> {
+            QueueConsumer consumer = queue.consume(200, _ -> {
                 started.countDown();
                 proceed.await();
             });
             for (int i = 0; i < 201; i++) {
-                var unused = queue.offer("");
+                var _ = queue.offer("");
             }
             started.await();
 
@@ -78,7 +78,7 @@ class ConsumerTest {
                 started.countDown();
                 try {
                     new CountDownLatch(1).await();
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     // Returning now must not acknowledge the message.
                 }
             });
@@ -93,7 +93,7 @@ class ConsumerTest {
                 thread.join();
             }
             consumer.close();
-            assertThatThrownBy(() -> queue.consume(1, delivery -> {})).isInstanceOf(NodeClosedException.class);
+            assertThatThrownBy(() -> queue.consume(1, _ -> {})).isInstanceOf(NodeClosedException.class);
             WorkQueue<String> other = queue(cluster, 2);
             assertThat(Set.of(
                             other.takeBlocking(LONG, LONG).orElseThrow().value(),
@@ -112,7 +112,7 @@ class ConsumerTest {
             WorkQueue<String> queue =
                     zab.queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(1));
             CountDownLatch started = new CountDownLatch(1);
-            queue.consume(2, ConsumerOptions.defaults().executor(oneThread).lease(Duration.ofSeconds(4)), delivery -> {
+            queue.consume(2, ConsumerOptions.defaults().executor(oneThread).lease(Duration.ofSeconds(4)), _ -> {
                 started.countDown();
                 new CountDownLatch(1).await();
             });

@@ -157,11 +157,11 @@ class CrashScenarioTest {
     void leaseThatTheApplicationNeverSawUsesUpNoAttempt() {
         cluster = ScriptedCluster.atVersion(3);
         bounds = QueueOptions.defaults().maxAttempts(1);
-        queue(2, "a").consume(2, options.lease(Duration.ofMillis(100)), each -> {});
+        queue(2, "a").consume(2, options.lease(Duration.ofMillis(100)), _ -> {});
         cluster.advance(SECOND);
         cluster.completeUpgrade();
         cluster.advance(SECOND);
-        var unused = queue(2, "a").take(HOUR, HOUR);
+        var _ = queue(2, "a").take(HOUR, HOUR);
         cluster.run();
         cluster.node(2).stalled = true;
         offer("a", "job");
@@ -224,7 +224,7 @@ class CrashScenarioTest {
     @Test
     void leasesToAnUnresponsiveConsumerMakeNoDeadLetterAlsoIfItStartedBeforeTheUpgrade() {
         cluster = ScriptedCluster.atVersion(2);
-        queue(2, "a").consume(8, options.lease(Duration.ofMillis(100)), each -> {});
+        queue(2, "a").consume(8, options.lease(Duration.ofMillis(100)), _ -> {});
         cluster.run();
         cluster.completeUpgrade();
         cluster.node(2).stalled = true;
@@ -284,7 +284,7 @@ class CrashScenarioTest {
         offer("a", "crashes", "fails");
         assertThat(take(2, "a")).isPresent();
         crash();
-        queue(3, "a").consume(1, options, each -> {
+        queue(3, "a").consume(1, options, _ -> {
             throw new IOException();
         });
         runHandlers();
@@ -334,7 +334,7 @@ class CrashScenarioTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            queue(3, "stuck").consume(8, options, each -> cluster.advance(Duration.ofSeconds(130)));
+            queue(3, "stuck").consume(8, options, _ -> cluster.advance(Duration.ofSeconds(130)));
             runHandlers();
             cluster.advance(Duration.ofSeconds(70));
         } finally {

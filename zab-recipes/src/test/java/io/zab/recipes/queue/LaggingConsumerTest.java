@@ -25,7 +25,7 @@ class LaggingConsumerTest {
         if (consumer) {
             queue(2).consume(1, ConsumerOptions.defaults().lease(LEASE).executor(Runnable::run), this::see);
         } else {
-            var unused = queue(2).take(LEASE, Duration.ofHours(1)).thenAccept(taken -> see(taken.orElseThrow()));
+            var _ = queue(2).take(LEASE, Duration.ofHours(1)).thenAccept(taken -> see(taken.orElseThrow()));
         }
         cluster.advance(Duration.ofSeconds(10));
         cluster.node(2).stalled = true;

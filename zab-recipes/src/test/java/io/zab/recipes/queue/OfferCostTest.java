@@ -101,7 +101,7 @@ class OfferCostTest {
     private static boolean isStored(ScriptedCluster cluster, PreparedOffer offer) {
         CompletableFuture<Long> result = offer.submit();
         cluster.advanceUntil(result);
-        Throwable failure = result.handle((id, thrown) -> thrown).join();
+        Throwable failure = result.handle((_, thrown) -> thrown).join();
         assertThat(failure == null || failure instanceof LimitExceededException)
                 .as("%s", failure)
                 .isTrue();

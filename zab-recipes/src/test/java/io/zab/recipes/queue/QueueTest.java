@@ -84,7 +84,7 @@ class QueueTest {
         queue.offer("highest", Integer.MAX_VALUE, Duration.ZERO).join();
         queue.offer("second").join();
 
-        assertThat(IntStream.range(0, 4).mapToObj(i -> next(queue).value()).toList())
+        assertThat(IntStream.range(0, 4).mapToObj(_ -> next(queue).value()).toList())
                 .containsExactly("highest", "first", "second", "lowest");
     }
 

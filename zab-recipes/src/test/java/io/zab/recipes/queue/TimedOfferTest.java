@@ -79,7 +79,7 @@ class TimedOfferTest {
     @Test
     void tenThousandMessagesWithOneTimeAllBecomeReady() {
         for (int i = 0; i < 10_000; i++) {
-            var unused = queue().offerAt("job", cluster.time().plusSeconds(1));
+            var _ = queue().offerAt("job", cluster.time().plusSeconds(1));
         }
         cluster.advance(Duration.ofSeconds(2));
 

@@ -76,7 +76,7 @@ final class ApplicationWorkload implements RecipeWorkload {
     }
 
     private void undeploy(SimNode node) {
-        runners.remove(node).forEach(runner -> run.expect(node, runner.stop(), stopped -> {}));
+        runners.remove(node).forEach(runner -> run.expect(node, runner.stop(), _ -> {}));
     }
 
     @Override
@@ -86,7 +86,7 @@ final class ApplicationWorkload implements RecipeWorkload {
             return;
         }
         String service = serviceOf(run.clients.homeOf(entry.proposer()));
-        String owner = owners.computeIfAbsent(join.name(), job -> service);
+        String owner = owners.computeIfAbsent(join.name(), _ -> service);
         run.check(owner.equals(service), "OneOwner", "%s joined job %s of %s", service, join.name(), owner);
         if (run.clients.homeOf(entry.proposer()) == INVOICES_PEER) {
             ReplicatedState state = run.reference().state();

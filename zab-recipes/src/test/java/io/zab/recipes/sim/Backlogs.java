@@ -59,7 +59,7 @@ final class Backlogs {
     }
 
     private static void renew(RecipeRun run, SimNode node) {
-        node.host.renew(3 * run.leaseNanos(), run.renewals.begin(node), cause -> {});
+        node.host.renew(3 * run.leaseNanos(), run.renewals.begin(node), _ -> {});
     }
 
     private static void propose(SimNode node, SessionCommand command) {
@@ -67,6 +67,6 @@ final class Backlogs {
                 Records.encode(command),
                 MountHost.Lane.CONTROL,
                 node.server().process().settings().lease(),
-                (result, failure) -> {});
+                (_, _) -> {});
     }
 }

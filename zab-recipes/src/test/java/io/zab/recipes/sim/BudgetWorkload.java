@@ -36,15 +36,15 @@ final class BudgetWorkload implements RecipeWorkload {
             BudgetCommand command = run.oneIn(2)
                     ? new BudgetCommand.SetBudget(bytes)
                     : new BudgetCommand.SetQuota(namespace, bytes > 0 ? bytes / 4 : bytes);
-            run.expect(node, client.submit(null, command, result -> result), done -> {});
+            run.expect(node, client.submit(null, command, result -> result), _ -> {});
         }
         boolean drains = run.oneIn(3);
         for (int i = run.random.nextInt(10); i >= 0; i--) {
             String key = namespace + ":" + i;
             if (drains) {
-                run.expect(node, node.zab().config().delete(key), done -> {});
+                run.expect(node, node.zab().config().delete(key), _ -> {});
             } else {
-                run.expect(node, node.zab().config().put(key, new byte[run.random.nextInt(150)]), done -> {});
+                run.expect(node, node.zab().config().put(key, new byte[run.random.nextInt(150)]), _ -> {});
             }
         }
     }

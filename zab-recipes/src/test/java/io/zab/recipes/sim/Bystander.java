@@ -87,7 +87,7 @@ final class Bystander {
                     "the bystander did not get a free lock within 3 s");
             if (probe.isDone()) {
                 if (!isLost(probe)) {
-                    var unused = probe.join().release();
+                    var _ = probe.join().release();
                 }
                 probe();
             }

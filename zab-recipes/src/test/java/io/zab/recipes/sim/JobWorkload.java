@@ -75,9 +75,9 @@ final class JobWorkload implements RecipeWorkload {
         }
         switch (run.random.nextInt(14)) {
             case 0 -> undeploy(node);
-            case 1 -> run.expect(node, job.trigger(), done -> {});
-            case 2 -> run.expect(node, job.pause(), done -> {});
-            case 3, 4, 5, 6 -> run.expect(node, job.resume(), done -> {});
+            case 1 -> run.expect(node, job.trigger(), _ -> {});
+            case 2 -> run.expect(node, job.pause(), _ -> {});
+            case 3, 4, 5, 6 -> run.expect(node, job.resume(), _ -> {});
             case 7, 8 -> forceRelease(node, job);
             default -> setClock(node);
         }
@@ -112,7 +112,7 @@ final class JobWorkload implements RecipeWorkload {
     }
 
     private void undeploy(SimNode node) {
-        run.expect(node, runners.remove(node).stop(), stopped -> {});
+        run.expect(node, runners.remove(node).stop(), _ -> {});
     }
 
     /** Tasks take a random time, and ignore every other interrupt. With a maximum run time, a few never return. */
@@ -236,7 +236,7 @@ final class JobWorkload implements RecipeWorkload {
             if (!runners.containsKey(node)) {
                 deploy(node);
             } else if (status != null && status.isPaused() && run.pendingAt(node) == 0) {
-                run.expect(node, node.zab().jobControl(NAME).resume(), done -> {});
+                run.expect(node, node.zab().jobControl(NAME).resume(), _ -> {});
             }
         }
         return owed != null ? owed : status + " has not run at the true time since the clocks were corrected";

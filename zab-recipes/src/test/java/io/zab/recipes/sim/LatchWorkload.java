@@ -46,7 +46,7 @@ final class LatchWorkload implements RecipeWorkload {
             default -> {
                 String participant = "participant" + run.random.nextInt(COUNT + 1);
                 round.attempted.add(participant);
-                run.expect(node, latch.countDown(participant), counted -> round.confirmed.add(participant));
+                run.expect(node, latch.countDown(participant), _ -> round.confirmed.add(participant));
             }
         }
     }
@@ -69,7 +69,7 @@ final class LatchWorkload implements RecipeWorkload {
                                 round.attempted);
                     }
                 },
-                failure -> {});
+                _ -> {});
     }
 
     private void readRemaining(SimNode node, Round round, Latch latch) {

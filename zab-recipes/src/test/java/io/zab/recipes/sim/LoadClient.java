@@ -59,7 +59,7 @@ final class LoadClient implements Platform {
         Pipe down = new Pipe("a client");
         down.receiver = listener;
         up.receiver = server.gateway.accept(down);
-        new Wire(up, () -> false, bytes -> {});
+        new Wire(up, () -> false, _ -> {});
         new Wire(down, () -> deaf, server::onSent);
         return up;
     }

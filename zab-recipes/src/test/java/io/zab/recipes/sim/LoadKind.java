@@ -55,12 +55,12 @@ enum LoadKind {
             long size = run.random.nextLong(4 * SECOND, 8 * SECOND) / cost;
             long stream = run.random.nextInt(3) * 5;
             new Bystander(run, run.anyNode().recipes.engine()).queuesFor(3 * SECOND + size * cost * 5 / 4);
-            run.every(50 * MILLISECOND, () -> LongStream.range(0, stream).forEach(i -> node.tryWrite(1)));
+            run.every(50 * MILLISECOND, () -> LongStream.range(0, stream).forEach(_ -> node.tryWrite(1)));
             run.expectTransfers(17 * SECOND, 0);
             long[] applied = {0};
             run.after(
                     3 * SECOND,
-                    () -> LongStream.range(0, size).forEach(i -> node.tryWriteCosting(cost, () -> applied[0]++)));
+                    () -> LongStream.range(0, size).forEach(_ -> node.tryWriteCosting(cost, () -> applied[0]++)));
             run.after(
                     5 * SECOND + size * cost * 5 / 4,
                     () -> run.check(
@@ -135,7 +135,7 @@ enum LoadKind {
             run.after(SECOND, () -> take.accept(run.leader.recipes.engine()));
             writeBacklog(run, 2 * SECOND, run.random.nextLong(2 * SECOND, 5 * SECOND));
             run.after(2600 * MILLISECOND, () -> {
-                var unused = run.second
+                var _ = run.second
                         .recipes
                         .engine()
                         .queue("mail", Codec.strings(), QueueOptions.defaults())
@@ -211,7 +211,7 @@ enum LoadKind {
                     server,
                     run.random.nextInt(1, 8),
                     client -> IntStream.range(0, inFlight)
-                            .forEach(i -> repeat(
+                            .forEach(_ -> repeat(
                                     run, () -> client.zab.counter("flood").addAndGet(1))));
         }
     },
@@ -332,9 +332,9 @@ enum LoadKind {
     }
 
     private static void repeat(LoadRun run, Supplier<CompletableFuture<?>> call) {
-        var unused = call.get()
-                .whenComplete((result, failure) ->
-                        run.after(failure == null ? 1 : 100 * MILLISECOND, () -> repeat(run, call)));
+        var _ = call.get()
+                .whenComplete(
+                        (_, failure) -> run.after(failure == null ? 1 : 100 * MILLISECOND, () -> repeat(run, call)));
     }
 
     /** Writes this much work for the slow nodes within half a second. */
@@ -352,7 +352,7 @@ enum LoadKind {
     private static void writeKeys(LoadRun run, LoadNode node, int count) {
         byte[] value = new byte[run.random.nextInt(1, 100)];
         for (int i = 0; i < count; i++) {
-            var unused = node.recipes.engine().config().put("key" + i, value);
+            var _ = node.recipes.engine().config().put("key" + i, value);
         }
     }
 

@@ -121,7 +121,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
             release.run();
             applied.run();
         };
-        submit(record, MountHost.Lane.DEFAULT, 60 * LoadRun.SECOND, succeed, outcome -> release.run());
+        submit(record, MountHost.Lane.DEFAULT, 60 * LoadRun.SECOND, succeed, _ -> release.run());
         return true;
     }
 
@@ -255,8 +255,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
         permits.onUrgent();
         host.renew(
                 lease.toNanos(),
-                awaited -> locked(
-                        () -> completion.complete(new Zxid(recipes.state().zxid()), null)),
+                _ -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
                 cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
     }
 

@@ -137,7 +137,7 @@ final class LockWorkload implements RecipeWorkload {
         run.expect(
                 node,
                 handle.forceRelease(target.hold().token()),
-                ended -> run.check(
+                _ -> run.check(
                         !target.isValid() || !run.clocksAreSound(),
                         "RevokedIsInvalid",
                         "%s is valid after its forced release",
@@ -223,20 +223,20 @@ final class LockWorkload implements RecipeWorkload {
         boolean closesOnLoss = run.oneIn(2);
         run.observe(
                 hold.lost(),
-                lost -> {
+                _ -> {
                     run.count(Activity.LOST_HOLDS);
                     run.check(!hold.isValid(), "LostIsInvalid", "%s is valid after its loss", granted);
                     if (closesOnLoss) {
                         hold.close();
                     }
                 },
-                failure -> {});
+                _ -> {});
         node.after(
                 run.isLoaded() && (resource.equals(POOL) || run.oneIn(8))
                         ? run.random.nextLong(3 * run.leaseNanos())
                         : run.upToLeases(0.1),
                 () -> {
-                    run.expect(node, hold.release(), released -> {});
+                    run.expect(node, hold.release(), _ -> {});
                     run.check(!hold.isValid(), "ReleasedIsInvalid", "%s is valid after its release", granted);
                 });
     }
@@ -287,7 +287,7 @@ final class LockWorkload implements RecipeWorkload {
         if (entry.command(EXTENSION_PART, EXTENSION) instanceof LockCommand.Campaign campaign) {
             requests.put(campaign.claim(), null);
         }
-        requests.replaceAll((claim, before) -> locks.request(claim));
+        requests.replaceAll((claim, _) -> locks.request(claim));
         requests.values().removeIf(Objects::isNull);
         requests.forEach((claim, request) -> run.check(
                 !locks.isRevoked(claim) || tokensToRevoke.contains(request.token()),

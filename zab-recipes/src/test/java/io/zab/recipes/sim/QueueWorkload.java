@@ -148,7 +148,7 @@ final class QueueWorkload implements RecipeWorkload {
                     case 1 -> queue(node).rescheduleByKey(key, delay);
                     default -> queue(node).rescheduleByKey(key, time);
                 },
-                changed -> {});
+                _ -> {});
     }
 
     private void purge(SimNode node) {
@@ -156,7 +156,7 @@ final class QueueWorkload implements RecipeWorkload {
                 node,
                 Purge.of("messages", NAME, "")
                         .run(node.server(), run.reference().state().zxid()),
-                count -> {});
+                _ -> {});
     }
 
     /** Retries the waiting messages now, and clears the dead letters in a batch. */
@@ -164,15 +164,15 @@ final class QueueWorkload implements RecipeWorkload {
         for (var row : run.reference().node.parts().queues().messages()) {
             if (row.value().status() == Message.Status.DELAYED && run.oneIn(2)) {
                 var retry = new RetryCommand.RetryNow(NAME, row.key());
-                run.expect(node, node.server().process().submit(null, retry, done -> done), done -> {});
+                run.expect(node, node.server().process().submit(null, retry, done -> done), _ -> {});
             }
         }
         var letters = new DeadLetters(NAME, "", run.reference().state().zxid());
-        run.expect(node, letters.clear(node.server(), run.isLoaded() && run.oneIn(2)), count -> {});
+        run.expect(node, letters.clear(node.server(), run.isLoaded() && run.oneIn(2)), _ -> {});
     }
 
     private void cancel(SimNode node, long id) {
-        run.expect(node, queue(node).cancel(id), removed -> {});
+        run.expect(node, queue(node).cancel(id), _ -> {});
     }
 
     private void offerWithKey(SimNode node) {
@@ -200,10 +200,10 @@ final class QueueWorkload implements RecipeWorkload {
                 if (run.oneIn(2)) {
                     throw new IOException("a simulated failure");
                 }
-                run.expect(node, delivery.nack(run.anyWait()), returned -> {});
+                run.expect(node, delivery.nack(run.anyWait()), _ -> {});
             }
         });
-        node.after(run.upToLeases(4), () -> run.expect(node, consumer.stop(), stopped -> {}));
+        node.after(run.upToLeases(4), () -> run.expect(node, consumer.stop(), _ -> {}));
     }
 
     /** Its handler keeps the queue filled for a while, so that the consumer takes ahead. A few calls are slow, fail or kill the process. */
@@ -240,12 +240,12 @@ final class QueueWorkload implements RecipeWorkload {
         quickNodes.add(node);
         node.after(run.upToLeases(run.prefetches ? 1 : 4), () -> {
             quickNodes.remove(node);
-            run.expect(node, consumer.stop(), stopped -> {});
+            run.expect(node, consumer.stop(), _ -> {});
         });
     }
 
     private void offerNow(SimNode node, WorkQueue<Long> queue) {
-        run.expect(node, queue.offer(++values, run.oneIn(8) ? 1 : 0, Duration.ZERO), id -> {});
+        run.expect(node, queue.offer(++values, run.oneIn(8) ? 1 : 0, Duration.ZERO), _ -> {});
     }
 
     /** One handler may see a message before one that was leased earlier only if the queue's order says so. */
@@ -292,8 +292,8 @@ final class QueueWorkload implements RecipeWorkload {
         node.after(run.random.nextLong(run.oneIn(3) ? 3 * lease : 1 + lease / 8), () -> {
             switch (run.random.nextInt(8)) {
                 case 0 -> run.note(node.id(), "forgets", delivery.toString());
-                case 1 -> run.expect(node, delivery.nack(run.anyWait()), returned -> {});
-                case 2 -> run.expect(node, delivery.extend(Duration.ofNanos(run.upToLeases(2))), extended -> {});
+                case 1 -> run.expect(node, delivery.nack(run.anyWait()), _ -> {});
+                case 2 -> run.expect(node, delivery.extend(Duration.ofNanos(run.upToLeases(2))), _ -> {});
                 case 3 -> {
                     acknowledge(node, delivery);
                     acknowledge(node, delivery);
@@ -317,7 +317,7 @@ final class QueueWorkload implements RecipeWorkload {
                 run.expect(
                         node,
                         redrive ? queue(node).redrive(letter.id()) : queue(node).discard(letter.id()),
-                        done -> {});
+                        _ -> {});
             }
         });
     }
@@ -334,7 +334,7 @@ final class QueueWorkload implements RecipeWorkload {
         if (left == 0) {
             run.openNodes().stream()
                     .filter(draining::containsKey)
-                    .forEach(node -> run.expect(node, draining.get(node).stop(), stopped -> {}));
+                    .forEach(node -> run.expect(node, draining.get(node).stop(), _ -> {}));
             draining.clear();
             return null;
         }

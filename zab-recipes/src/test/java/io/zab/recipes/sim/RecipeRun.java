@@ -117,9 +117,7 @@ final class RecipeRun implements Workload {
             workloads.add(new LockWorkload(this));
         }
         while (workloads.isEmpty()) {
-            RECIPES.stream()
-                    .filter(recipe -> random.nextInt(5) < 2)
-                    .forEach(recipe -> workloads.add(recipe.apply(this)));
+            RECIPES.stream().filter(_ -> random.nextInt(5) < 2).forEach(recipe -> workloads.add(recipe.apply(this)));
         }
         // Applications are told apart only from version 3.
         if (hasApplications && !upgrades) {
@@ -198,10 +196,7 @@ final class RecipeRun implements Workload {
     private void proposeFiller(SimNode node) {
         for (int i = 0; i < FILLER_RECORDS; i++) {
             node.propose(
-                    request(random, PAYLOAD_BYTES),
-                    MountHost.Lane.DIRECT,
-                    Duration.ofNanos(leaseNanos),
-                    (result, failure) -> {});
+                    request(random, PAYLOAD_BYTES), MountHost.Lane.DIRECT, Duration.ofNanos(leaseNanos), (_, _) -> {});
         }
     }
 
@@ -384,12 +379,12 @@ final class RecipeRun implements Workload {
     }
 
     <T> void expect(SimNode node, CompletableFuture<T> future, Consumer<T> onSuccess) {
-        expect(node, future, onSuccess, failure -> {});
+        expect(node, future, onSuccess, _ -> {});
     }
 
     /** Reacts to a future's outcome, and checks that a failure is one that faults can explain. */
     <T> void observe(CompletableFuture<T> future, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
-        var unused = future.whenComplete((value, thrown) -> guarded(() -> {
+        var _ = future.whenComplete((value, thrown) -> guarded(() -> {
             Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (failure == null) {
                 onSuccess.accept(value);

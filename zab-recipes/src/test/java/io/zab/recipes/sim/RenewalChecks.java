@@ -34,7 +34,7 @@ final class RenewalChecks {
                 onThreat(before, entry);
             }
         }
-        sessions = parts.state().sessions().matching(any -> true);
+        sessions = parts.state().sessions().matching(_ -> true);
         for (var request : parts.locks().requests()) {
             if (parts.locks().isRevoked(request.key()) && revoked.add(request.key())) {
                 onRevoked(request.key(), entry);

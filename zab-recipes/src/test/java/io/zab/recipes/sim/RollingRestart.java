@@ -82,7 +82,7 @@ final class RollingRestart {
             message = messages.first().key();
             startedAt = control.now();
         } else if (run.pendingAt(node) == 0) {
-            run.expect(node, queue(node).offer(0L, 0, Duration.ofNanos(DELAY_NANOS)), id -> {});
+            run.expect(node, queue(node).offer(0L, 0, Duration.ofNanos(DELAY_NANOS)), _ -> {});
         }
     }
 
@@ -151,7 +151,7 @@ final class RollingRestart {
                 run.expect(
                         node,
                         queue(node).take(Duration.ofNanos(2 * run.leaseNanos()), Duration.ZERO),
-                        taken -> taken.ifPresent(delivery -> run.expect(node, delivery.ack(), removed -> {})));
+                        taken -> taken.ifPresent(delivery -> run.expect(node, delivery.ack(), _ -> {})));
             }
         }
     }

@@ -79,7 +79,7 @@ final class SessionChecks {
                 onEnd(each, entry);
             }
         }
-        for (Session session : sessions.matching(any -> true)) {
+        for (Session session : sessions.matching(_ -> true)) {
             Known before = known.get(session.id());
             if (before == null || !before.session().equals(session)) {
                 known.put(session.id(), new Known(session, run.now()));

@@ -157,7 +157,7 @@ final class SimNode implements ProcessClient, RecipeHost {
         process.start(run.settings(host.peer()));
         new InstanceReporter(recipes, () -> "host", "test").start();
         if (run.hasClients()) {
-            gateway = new Gateway(recipes, () -> "simulated", token -> SimClient.RIGHTS, Integer.MAX_VALUE);
+            gateway = new Gateway(recipes, () -> "simulated", _ -> SimClient.RIGHTS, Integer.MAX_VALUE);
             if (!run.oneIn(4)) {
                 remote = new SimClient(run, this, run.settings(host.peer())).host;
                 remote.start();

@@ -71,17 +71,17 @@ final class WorkGroupWorkload implements RecipeWorkload {
         } else if (choice == 1) {
             Handler handler = run.pick(own);
             workers.remove(handler);
-            run.expect(node, handler.worker.drain(), drained -> handler.checkDrained());
+            run.expect(node, handler.worker.drain(), _ -> handler.checkDrained());
         } else if (choice == 2) {
             run.pick(own).worker.reportLoad(run.random.nextInt(8));
         } else if (choice == 5 && run.oneIn(4)) {
             String name = anyName(node);
             retired.add(name);
-            run.expect(node, group.retire(name), done -> {});
+            run.expect(node, group.retire(name), _ -> {});
         } else if (choice <= 4) {
-            run.expect(node, group.remove(item), removed -> {});
+            run.expect(node, group.remove(item), _ -> {});
         } else {
-            run.expect(node, group.put(item, run.random.nextInt(1, 5)), added -> {});
+            run.expect(node, group.put(item, run.random.nextInt(1, 5)), _ -> {});
         }
     }
 

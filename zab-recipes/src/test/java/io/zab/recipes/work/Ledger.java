@@ -20,8 +20,8 @@ final class Ledger {
     private final List<String> violations = new ArrayList<>();
 
     final class Handler implements WorkHandler {
-        volatile BiConsumer<String, Hold> onStart = (item, hold) -> {};
-        volatile Function<String, CompletionStage<?>> onStop = item -> CompletableFuture.completedFuture(null);
+        volatile BiConsumer<String, Hold> onStart = (_, _) -> {};
+        volatile Function<String, CompletionStage<?>> onStop = _ -> CompletableFuture.completedFuture(null);
 
         private final Map<String, Hold> running = new TreeMap<>();
         private final Set<String> inCall = new TreeSet<>();

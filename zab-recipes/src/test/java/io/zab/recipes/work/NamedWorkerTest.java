@@ -43,7 +43,7 @@ class NamedWorkerTest extends ScriptedGroup {
 
     private void start(int node) {
         Ledger.Handler handler = handlers.get(node - 1);
-        handler.onStart = (item, hold) -> {
+        handler.onStart = (item, _) -> {
             Integer previous = nodeOf.put(item, node);
             moves += previous != null && previous != node ? 1 : 0;
         };
@@ -190,7 +190,7 @@ class NamedWorkerTest extends ScriptedGroup {
 
         byte[] plan = Records.encode(
                 new WorkCommand.Plan(List.of(new WorkCommand.Move(kept.item(), kept.token(), other.claim()))));
-        cluster.node(1).propose(plan, MountHost.Lane.CONTROL, GRACE, (result, failure) -> {});
+        cluster.node(1).propose(plan, MountHost.Lane.CONTROL, GRACE, (_, _) -> {});
         cluster.run();
         assertThat(sizes()).containsExactly(1, 1, 0);
     }

@@ -76,7 +76,7 @@ class WorkClusterTest {
     void drainAndCloseHandItemsOver() throws Exception {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         Set<String> items = handlers.get(2).items();
-        handlers.get(2).onStop = item -> stopped;
+        handlers.get(2).onStop = _ -> stopped;
         CompletableFuture<Void> drained = workers.get(1).drain();
         awaitItemsEach(List.of(2), 0);
         assertThat(items).allMatch(item -> ledger.hold(item).isValid());

@@ -139,7 +139,7 @@ class WorkFailoverTest extends ScriptedGroup {
     @Test
     void itemsThatAreAboutToReturnCountAsLoadOfTheRejoinedWorker() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        two.onStop = item -> stopped;
+        two.onStop = _ -> stopped;
         joinAll();
         putItems(9);
         lapse(2);
@@ -153,7 +153,7 @@ class WorkFailoverTest extends ScriptedGroup {
     @Test
     void itemsReturnToARejoinedWorkerDuringALeaderChange() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        two.onStop = item -> stopped;
+        two.onStop = _ -> stopped;
         joinAll();
         putItems(9);
         Set<String> items = two.items();
@@ -240,7 +240,7 @@ class WorkFailoverTest extends ScriptedGroup {
                 case 1 -> node.connected = id == leader || !node.connected;
                 case 2 -> workers.get(id - 1).reportLoad(random.nextInt(20));
                 case 3 -> {
-                    handlers.get(id - 1).onStop = any -> {
+                    handlers.get(id - 1).onStop = _ -> {
                         stopping.add(new CompletableFuture<>());
                         return stopping.get(stopping.size() - 1);
                     };

@@ -76,7 +76,7 @@ class WorkGroupTest extends ScriptedGroup {
     @Test
     void itemThatIsPutBackWhileItStopsIsStartedOnlyAfterwards() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        two.onStop = item -> stopped;
+        two.onStop = _ -> stopped;
         join(2, two);
         put("a", 1);
         cluster.await(group(1).remove("a"));
@@ -102,7 +102,7 @@ class WorkGroupTest extends ScriptedGroup {
     @Test
     void movedItemIsGrantedOnlyAfterItsOwnerHasStoppedIt() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        one.onStop = item -> stopped;
+        one.onStop = _ -> stopped;
         join(1, one);
         putItems(2);
         Hold first = ledger.hold("i0");
@@ -122,7 +122,7 @@ class WorkGroupTest extends ScriptedGroup {
     @Test
     void atMostSixteenMovesRunAtOnce() {
         List<CompletableFuture<Void>> stopping = new ArrayList<>();
-        one.onStop = item -> {
+        one.onStop = _ -> {
             stopping.add(new CompletableFuture<>());
             return stopping.get(stopping.size() - 1);
         };
@@ -139,7 +139,7 @@ class WorkGroupTest extends ScriptedGroup {
     @Test
     void itemWhoseTargetLeavesDuringTheMoveIsPlacedAgain() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        one.onStop = item -> stopped;
+        one.onStop = _ -> stopped;
         join(1, one);
         putItems(2);
         cluster.await(join(2, two).drain());

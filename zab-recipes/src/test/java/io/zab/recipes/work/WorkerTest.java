@@ -16,7 +16,7 @@ class WorkerTest extends ScriptedGroup {
     @Test
     void drainStopsItemsUnderValidHoldsAndTakesNoNewOnes() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        two.onStop = item -> stopped;
+        two.onStop = _ -> stopped;
         Worker worker = joinAll().get(1);
         putItems(6);
         List<Hold> holds = two.items().stream().map(ledger::hold).toList();
@@ -45,7 +45,7 @@ class WorkerTest extends ScriptedGroup {
 
     @Test
     void workerThatIsDrainedWhileItWaitsForANewSessionDoesNotJoinAgain() {
-        two.onStop = item -> new CompletableFuture<>();
+        two.onStop = _ -> new CompletableFuture<>();
         Worker worker = join(2, two);
         put("a", 1);
         lapse(2);
@@ -74,7 +74,7 @@ class WorkerTest extends ScriptedGroup {
 
     @Test
     void closeFailsADrainThatWaitsForAHangingStop() {
-        two.onStop = item -> new CompletableFuture<>();
+        two.onStop = _ -> new CompletableFuture<>();
         Worker worker = join(2, two);
         put("a", 1);
         CompletableFuture<Void> drained = worker.drain();
@@ -125,7 +125,7 @@ class WorkerTest extends ScriptedGroup {
             delays.add(cluster.advanceUntil(retried).toSeconds());
         }
         assertThat(delays).containsExactly(1L, 1L, 1L, 2L, 4L, 8L, 16L, 30L, 30L);
-        one.onStart = (item, hold) -> {};
+        one.onStart = (_, _) -> {};
         advanceMillis(30_000);
         assertThat(one.items()).containsExactly("a");
 
@@ -167,7 +167,7 @@ class WorkerTest extends ScriptedGroup {
         assertThat(one.stops()).isEqualTo(3);
         assertThat(sizes()).containsExactly(6, 0, 0);
 
-        two.onStart = (item, hold) -> {};
+        two.onStart = (_, _) -> {};
         advanceMillis(2000);
         assertThat(sizes()).containsExactly(3, 3, 0);
     }
@@ -230,7 +230,7 @@ class WorkerTest extends ScriptedGroup {
 
     @Test
     void holdIsLostAndTheItemMovesWhenStopTimesOut() {
-        one.onStop = item -> new CompletableFuture<>();
+        one.onStop = _ -> new CompletableFuture<>();
         join(1, one);
         putItems(2);
         Hold hold = ledger.hold("i0");
@@ -245,7 +245,7 @@ class WorkerTest extends ScriptedGroup {
         Worker worker = join(1, one);
         join(2, two);
         List<Duration> drainTimes = new ArrayList<>();
-        one.onStart = (item, hold) -> drainTimes.add(cluster.advanceUntil(worker.drain()));
+        one.onStart = (_, _) -> drainTimes.add(cluster.advanceUntil(worker.drain()));
         put("a", 1);
         assertThat(drainTimes).containsExactly(Duration.ofSeconds(2));
         assertThat(one.calls()).containsExactly("start a", "stop a");
@@ -257,7 +257,7 @@ class WorkerTest extends ScriptedGroup {
         options = options.stopTimeout(Duration.ofSeconds(2));
         join(1, one);
         put("a", 1);
-        one.onStop = item -> {
+        one.onStop = _ -> {
             put("a", 1);
             advanceMillis(5000);
             return CompletableFuture.completedFuture(null);
@@ -274,8 +274,8 @@ class WorkerTest extends ScriptedGroup {
         join(1, one);
         join(2, two);
         List<String> meanwhile = new ArrayList<>();
-        one.onStart = (item, hold) -> {
-            one.onStart = (later, laterHold) -> {};
+        one.onStart = (_, _) -> {
+            one.onStart = (_, _) -> {};
             cluster.await(group(1).remove("a"));
             put("a", 1);
             advanceMillis(3500);

@@ -94,7 +94,7 @@ final class BackupSurvey extends SimpleFileVisitor<Path> {
             var configurations = backup.header().configurations();
             String id = configurations.getLast().configuration().formation().toString();
             byCluster
-                    .computeIfAbsent(id, any -> new ArrayList<>())
+                    .computeIfAbsent(id, _ -> new ArrayList<>())
                     .add(new Backup(id, backup.header().zxid(), bytes, file));
         }
     }

@@ -60,7 +60,7 @@ abstract class DeadLettersCommand extends QueueCommand.OnQueue {
                     terminal.err().flush();
                 }
             }
-        } catch (InterruptedException | IOException ended) {
+        } catch (InterruptedException | IOException _) {
             // The action's own request reports any failure.
         }
     }

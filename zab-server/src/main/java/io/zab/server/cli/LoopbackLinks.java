@@ -34,7 +34,7 @@ final class LoopbackLinks {
     private static boolean isLoopback(String host) {
         try {
             return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             // The name of a peer that has not started yet often does not resolve.
             return false;
         }

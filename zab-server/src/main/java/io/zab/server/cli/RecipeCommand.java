@@ -177,8 +177,7 @@ abstract class RecipeCommand extends ClientCommand {
         }
         String path = "/console/" + list + "?filter=" + Keys.encode(":" + name);
         try {
-            String names = expect(
-                            readOnce((http, server, timeout) -> http.send(lastServer(), "GET", path, NO_BODY, POLL)))
+            String names = expect(readOnce((http, _, _) -> http.send(lastServer(), "GET", path, NO_BODY, POLL)))
                     .objects("entries")
                     .stream()
                     .map(entry -> String.valueOf(entry.get(column)))
@@ -189,7 +188,7 @@ abstract class RecipeCommand extends ClientCommand {
                 terminal.err()
                         .println(Terminal.escape("Hint: " + name + " has no namespace. Did you mean " + names + "?"));
             }
-        } catch (CommandFailed unavailable) {
+        } catch (CommandFailed _) {
             // A token without the right to list must not fail the command.
         }
     }

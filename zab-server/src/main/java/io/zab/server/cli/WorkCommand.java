@@ -147,7 +147,7 @@ final class WorkCommand extends CommandGroup {
         private Answer send(String method, String worker) throws InterruptedException {
             try {
                 return successful(client().send(lastServer(), method, worker, NO_BODY, Duration.ofMillis(ttlMillis)));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 throw new CommandFailed(
                         ExitStatus.FAILED,
                         "Lost the worker: " + lastServer() + " does not answer. Its items move to the other workers");

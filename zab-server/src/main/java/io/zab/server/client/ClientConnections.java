@@ -56,7 +56,7 @@ final class ClientConnections {
         for (HttpClient client : STARTED) {
             try {
                 client.stop();
-            } catch (Exception e) {
+            } catch (Exception _) {
                 // The process is about to end, with the status of its command.
             }
         }

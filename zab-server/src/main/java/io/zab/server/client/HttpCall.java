@@ -50,12 +50,12 @@ final class HttpCall implements Response.Listener {
         HttpCall call = new HttpCall(NodeClient.prefix(server), download);
         request.idleTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .timeout(timeout.multipliedBy(2).plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
-                .onRequestBegin(sent -> call.begun = true)
+                .onRequestBegin(_ -> call.begun = true)
                 .send(call);
         try {
             return call.answer.get();
         } catch (InterruptedException e) {
-            var unused = request.abort(e);
+            var _ = request.abort(e);
             throw e;
         } catch (ExecutionException e) {
             IOException failure = describe(e.getCause());
@@ -86,7 +86,7 @@ final class HttpCall implements Response.Listener {
         try {
             BufferUtil.writeTo(content, download != null && response.getStatus() == 200 ? download : body);
         } catch (IOException e) {
-            var unused = response.abort(e);
+            var _ = response.abort(e);
         }
     }
 

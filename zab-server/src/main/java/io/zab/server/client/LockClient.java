@@ -94,7 +94,7 @@ public final class LockClient {
                     lastError = e instanceof NodeClient.NotConnectedException ? e.getMessage() : server + ": " + e;
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -127,7 +127,7 @@ public final class LockClient {
             return client.send(server, "DELETE", path + "?timeout=" + RELEASE.toMillis(), NO_BODY, RELEASE)
                             .status()
                     == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -86,7 +86,7 @@ public final class NodeClient {
         public Map<String, @Nullable Object> json() {
             try {
                 return JsonReader.parseObject(text());
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return Map.of();
             }
         }

@@ -49,7 +49,7 @@ public record ArrayLayout(long regionBytes, long sharedBytesMax, long unitBytes)
         try {
             HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             return vm == null ? "" : vm.getVMOption(name).getValue();
-        } catch (IllegalArgumentException | LinkageError unknownToThisJvm) {
+        } catch (IllegalArgumentException | LinkageError _) {
             return "";
         }
     }

@@ -44,7 +44,7 @@ public final class KvLimit {
             inFlight.addAndGet(-growth);
             throw e;
         }
-        return reply.whenComplete((response, failure) -> inFlight.addAndGet(-growth));
+        return reply.whenComplete((_, _) -> inFlight.addAndGet(-growth));
     }
 
     public void bindTo(MeterRegistry registry, NodeStatus node) {

@@ -61,13 +61,13 @@ final class Closing implements AutoCloseable {
         try {
             thread = Thread.ofPlatform().daemon().name("close " + part.what()).unstarted(() -> close(part));
             thread.start();
-        } catch (OutOfMemoryError noThread) {
+        } catch (OutOfMemoryError _) {
             close(part); // Only the part's own time limit applies.
             return true;
         }
         try {
             thread.join(part.atMost().toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return !thread.isAlive();

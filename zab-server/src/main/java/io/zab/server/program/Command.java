@@ -98,7 +98,7 @@ public abstract class Command implements Callable<Integer> {
     protected static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The JVM is already shutting down, and the hook is running.
         }
     }

@@ -50,7 +50,7 @@ public final class Program {
                 .setOut(writer(terminal.out()))
                 .setErr(writer(terminal.err()))
                 .setParameterExceptionHandler((problem, words) -> Failures.misused(terminal, problem, words))
-                .setExecutionExceptionHandler((thrown, command, parsed) -> Failures.report(terminal, thrown));
+                .setExecutionExceptionHandler((thrown, _, _) -> Failures.report(terminal, thrown));
         int status = program.execute(args);
         // checkError also flushes the stream.
         if (terminal.out().checkError() && status == ExitStatus.DONE) {

@@ -16,8 +16,8 @@ public final class StopRequest implements AutoCloseable {
                 () -> {
                     requested.countDown();
                     try {
-                        var unused = closed.await(cleanUp.toNanos(), TimeUnit.NANOSECONDS);
-                    } catch (InterruptedException e) {
+                        var _ = closed.await(cleanUp.toNanos(), TimeUnit.NANOSECONDS);
+                    } catch (InterruptedException _) {
                         Thread.currentThread().interrupt();
                     }
                 },

@@ -41,7 +41,7 @@ final class ClientSecurity {
         removeHost = isExactly(settings.get("kerberos.removeHostFromPrincipal"), "true", warnings);
         removeRealm = isExactly(settings.get("kerberos.removeRealmFromPrincipal"), "true", warnings);
         // The JDK reads this one.
-        var unused = settings.get("java.security.krb5.conf");
+        var _ = settings.get("java.security.krb5.conf");
     }
 
     /** ZooKeeper takes quotes and comments for a part of the value, so such a setting grants nothing there. */

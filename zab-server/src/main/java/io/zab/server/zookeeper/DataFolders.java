@@ -74,7 +74,7 @@ final class DataFolders {
     private static boolean isSame(Path one, Path other) {
         try {
             return Files.isSameFile(one, other);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -115,7 +115,7 @@ record JaasSection(Map<String, String> users, @Nullable Keytab keytab) {
             return text.startsWith("file:/")
                     ? Path.of(URI.create(text.replace(" ", "%20")))
                     : new Setting(location.key(), location.name(), text.replaceFirst("^file:", "")).path();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw location.invalid("use the path of a local file");
         }
     }

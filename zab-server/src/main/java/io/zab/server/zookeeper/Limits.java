@@ -50,7 +50,7 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
         }
         try {
             return Math.max(0, Integer.decode(setting.value()));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw setting.invalid("use a number of connections");
         }
     }
@@ -66,7 +66,7 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
         long bytes;
         try {
             bytes = Long.decode(setting.value());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             bytes = 0;
         }
         if (bytes < 1) {

@@ -168,10 +168,10 @@ final class PeerHosts {
             return subject.getRdns().stream()
                     .filter(part -> part.getType().equals("CN"))
                     .map(part -> String.valueOf(part.getValue()))
-                    .reduce((general, specific) -> specific)
+                    .reduce((_, specific) -> specific)
                     .stream()
                     .toList();
-        } catch (CertificateParsingException | InvalidNameException e) {
+        } catch (CertificateParsingException | InvalidNameException _) {
             return List.of();
         }
     }

@@ -53,7 +53,7 @@ final class QuorumSecurity {
         fipsMode = settings.get("fips-mode") == null || settings.isOn("fips-mode");
         hasKeys = !(sslQuorum || unified ? settings.matching(KEYS) : settings.ignore(KEYS)).isEmpty();
         if (!sslQuorum && !unified) {
-            var unused = settings.ignore(ONE_WAY_STORES);
+            var _ = settings.ignore(ONE_WAY_STORES);
         }
         saslKeys = Stream.of("enableSasl", "learnerRequireSasl", "serverRequireSasl")
                 .map(key -> "quorum.auth." + key)
@@ -80,7 +80,7 @@ final class QuorumSecurity {
         }
         PeerHosts check = hosts == null ? new PeerHosts(servers(), false, false) : hosts;
         hosts = check;
-        return transport.callerFilter((certificate, hello, source) -> {
+        return transport.callerFilter((certificate, hello, _) -> {
             String prefix = "zab://" + hello.cluster() + "/";
             String own = prefix + hello.peer().value();
             if (hasName(certificate, prefix + "observer")) {
@@ -134,7 +134,7 @@ final class QuorumSecurity {
             throw unidentified(VERIFICATION + " is false, so any certificate of the same authority could join."
                     + " Set it to true, with certificates that name the hosts of server.N");
         } else {
-            tls = tls.withIdentity((certificate, hello) -> true);
+            tls = tls.withIdentity((_, _) -> true);
         }
         transport.tls(tls).allowPlaintext(unified);
         usesStores = true;

@@ -117,7 +117,7 @@ public final class Settings {
         private static boolean exists(String path) {
             try {
                 return Files.exists(Path.of(path));
-            } catch (InvalidPathException e) {
+            } catch (InvalidPathException _) {
                 return false;
             }
         }
@@ -183,7 +183,7 @@ public final class Settings {
                     return before;
                 }
             }.load(new StringReader(text));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             throw ZooConfig.invalid("Cannot read " + what + " " + file
                     + ": a backslash begins an invalid escape. Write paths with forward slashes");
         }

@@ -84,7 +84,7 @@ final class TlsStores implements Supplier<SSLContext> {
             try {
                 BasicFileAttributes seen = Files.readAttributes(file.path(), BasicFileAttributes.class);
                 return seen.fileKey() + " " + seen.lastModifiedTime() + " " + seen.size();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return "unreadable";
             }
         }
@@ -259,7 +259,7 @@ final class TlsStores implements Supplier<SSLContext> {
     /** Like {@link #current}, but logs a failure. Unusable files leave the previous keys in use. */
     void reload() {
         try {
-            var unused = current();
+            var _ = current();
             lastError = "";
         } catch (RuntimeException e) {
             if (!lastError.equals(e.toString())) {

@@ -18,7 +18,7 @@ final class UnusedSettings {
     private record Rule(Pattern keys, Predicate<Setting> harmless, String advice) {}
 
     private static final Predicate<Setting> OFF = Setting::isFalse;
-    private static final Predicate<Setting> NEVER = setting -> false;
+    private static final Predicate<Setting> NEVER = _ -> false;
 
     /** Several distributions of ZooKeeper write this key, although no release reads it. */
     private static final String WITHOUT_EFFECT = "requireClientAuthScheme";
@@ -86,7 +86,7 @@ final class UnusedSettings {
     }
 
     private static Rule ignored(String keys) {
-        return rule(keys, setting -> true, "");
+        return rule(keys, _ -> true, "");
     }
 
     private static Predicate<Setting> is(String values) {

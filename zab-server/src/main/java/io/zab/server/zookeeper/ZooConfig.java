@@ -101,7 +101,7 @@ public final class ZooConfig {
         security = new ClientSecurity(settings, warnings);
 
         // Logback reads these.
-        var unused = settings.matching("log\\.(dir|file)");
+        var _ = settings.matching("log\\.(dir|file)");
         Path logback = configDir.resolve("logback.xml");
         if (security.audit && Files.exists(logback) && System.getProperty("logback.configurationFile") == null) {
             warnings.add("the audit log ignores " + logback

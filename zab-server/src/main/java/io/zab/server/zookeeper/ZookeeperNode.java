@@ -198,7 +198,7 @@ public final class ZookeeperNode implements AutoCloseable {
             }
             oldData.markImported();
             imported.complete(null);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             imported.completeExceptionally(
                     new ZabException("The node stopped during the import. Start it with --import again"));
         } catch (IOException e) {

@@ -98,7 +98,7 @@ class TokenGateTest {
                 .or(new MetricsRoute(node, server, () -> {}))
                 .or(cluster.recipes(1))
                 .or(StoreRoutes.of(node, cluster.nodes().get(1).store()));
-        Routes accepting = (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "served"));
+        Routes accepting = (_, _) -> CompletableFuture.completedFuture(Response.json(200, "served"));
         server.serve(accepting.or(routes), new TokenGate(() -> tokens));
     }
 

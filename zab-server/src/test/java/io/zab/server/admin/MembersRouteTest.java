@@ -22,7 +22,7 @@ class MembersRouteTest {
         try (HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0))) {
             server.serve(
                     new MembersRoute(node, true),
-                    (request, table) -> new Gate.Decision(null, new Gate.Token("0", true, false, true)));
+                    (_, _) -> new Gate.Decision(null, new Gate.Token("0", true, false, true)));
             try (RawClient client = new RawClient(server.address().getPort())) {
                 return client.ask("POST /members?add=4").status();
             }

@@ -53,7 +53,7 @@ class ApiWithoutTokensTest {
     private boolean isReady() {
         try {
             return status("GET /health/ready") == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -79,7 +79,7 @@ class ApiWithoutTokensTest {
         RawClient.await("the admin port", () -> {
             try {
                 return admin("ruok") == 200;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         });

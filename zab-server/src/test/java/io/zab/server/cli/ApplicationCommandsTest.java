@@ -55,7 +55,7 @@ class ApplicationCommandsTest {
 
     @Test
     void operatesAStandaloneNode() throws Exception {
-        try (Zab unused = startNode()) {
+        try (var _ = startNode()) {
             Path backup = directory.resolve("backup");
 
             assertThat(run(DONE, "status").out()).contains("ready      yes");
@@ -68,7 +68,7 @@ class ApplicationCommandsTest {
 
     @Test
     void commandsOfTheStoreSayWhyTheyDoNotApply() throws Exception {
-        try (Zab unused = startNode()) {
+        try (var _ = startNode()) {
             for (String command : List.of("put a 1", "get a", "delete a")) {
                 assertThat(run(FAILED, (Object[]) command.split(" ")).err())
                         .as(command)
@@ -80,7 +80,7 @@ class ApplicationCommandsTest {
     @Test
     void commandsSayThatAClientHasNoNode() throws Exception {
         try (TestServer server = TestServer.start();
-                Zab unused = start(server.clientProperties("shop"))) {
+                var _ = start(server.clientProperties("shop"))) {
             for (String command : List.of(
                     "status",
                     "members",

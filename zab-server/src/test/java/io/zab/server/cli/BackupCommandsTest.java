@@ -166,7 +166,7 @@ class BackupCommandsTest {
     void backupKeepsNothingOfABadDownload() throws Exception {
         try (HttpServer other = server()) {
             Response bad = Response.json(200, "not a backup").withHeader("ETag", "\"1:1\"");
-            other.serve((request, threads) -> CompletableFuture.completedFuture(bad));
+            other.serve((_, _) -> CompletableFuture.completedFuture(bad));
 
             assertThat(expect(1, "backup", "--server", other.address().getPort(), "--out", out.resolve("backup"))
                             .err())

@@ -82,7 +82,7 @@ class DefaultMembershipTest {
                 "the removal",
                 () -> mistaken.admin()
                         .change(VoterChange.create().remove(3), WAIT)
-                        .handle((members, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .join());
         awaitVoters(2);
     }

@@ -140,7 +140,7 @@ class HowToCommandsTest {
                 .orElseThrow()
                 .nack(hour, "partner answered 503")
                 .get();
-        zab.job("report", Schedule.every(Duration.ofDays(1))).run(run -> {
+        zab.job("report", Schedule.every(Duration.ofDays(1))).run(_ -> {
             throw new IOException("disk full");
         });
         RawClient.await(

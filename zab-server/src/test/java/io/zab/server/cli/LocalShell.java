@@ -45,7 +45,7 @@ final class LocalShell implements AutoCloseable {
     }
 
     int port(int documented) {
-        return ports.computeIfAbsent(documented, unused -> freePorts.remove());
+        return ports.computeIfAbsent(documented, _ -> freePorts.remove());
     }
 
     /** Starts a node and waits until it serves HTTP. */

@@ -34,7 +34,7 @@ class LockRetryTest {
     private static List<String> methodsSent(int firstDelaySeconds, int pollStatus) throws Exception {
         List<String> methods = new CopyOnWriteArrayList<>();
         try (HttpServer node = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            node.serve((request, threads) -> {
+            node.serve((request, _) -> {
                 int delay = methods.isEmpty() ? firstDelaySeconds : 0;
                 methods.add(request.method());
                 Response response =

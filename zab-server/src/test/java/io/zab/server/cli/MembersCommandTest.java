@@ -236,7 +236,7 @@ class MembersCommandTest {
     void leaderThatRemovedItselfReportsSuccessWithoutAWarning() throws Exception {
         Map<String, Object> view = Json.object("id", 1, "ready", false, "leader", null, "voters", List.of(2));
         try (HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            server.serve((request, threads) -> CompletableFuture.completedFuture(Response.json(200, view)));
+            server.serve((_, _) -> CompletableFuture.completedFuture(Response.json(200, view)));
 
             assertThat(CommandRun.expect(
                                     0,

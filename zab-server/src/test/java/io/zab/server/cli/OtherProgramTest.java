@@ -83,7 +83,7 @@ class OtherProgramTest {
                         if (socket.getInputStream().read() >= 0) {
                             socket.getOutputStream().write(greeting.getBytes(UTF_8));
                         }
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // The client or the test has closed its socket.
                     }
                 }

@@ -87,7 +87,7 @@ class PathPrefixTest {
             }
             exchange.sendResponseHeaders(answer.status(), 0);
             exchange.getResponseBody().write(answer.body());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

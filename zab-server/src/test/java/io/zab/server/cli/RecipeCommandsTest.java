@@ -99,7 +99,7 @@ class RecipeCommandsTest {
     void jobIsPausedTriggeredAndListedWithItsOutcome() throws Exception {
         assertFails(1, "There is no job", "job", "trigger", "report");
         Job job = cluster.nodes().get(2).zab().job("report", Schedule.every(Duration.ofDays(300)));
-        try (JobRunner runner = job.run(run -> {
+        try (JobRunner _ = job.run(_ -> {
             throw new IllegalStateException("no printer");
         })) {
             RawClient.await("the job", () -> job.status().join().isPresent());
@@ -122,7 +122,7 @@ class RecipeCommandsTest {
         assertFails(1, "There is no job", "job", "release", "stuck", "1");
         CompletableFuture<JobRun> started = new CompletableFuture<>();
         Job job = cluster.nodes().get(2).zab().job("stuck", Schedule.every(Duration.ofDays(300)));
-        try (JobRunner runner = job.run(run -> {
+        try (JobRunner _ = job.run(run -> {
             started.complete(run);
             new CountDownLatch(1).await();
         })) {

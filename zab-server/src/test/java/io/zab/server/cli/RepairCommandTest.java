@@ -96,7 +96,7 @@ class RepairCommandTest {
                             .mount(recipes.mount())
                             .start()) {
                 node.awaitMountsActive(Duration.ofMinutes(2));
-                recipes.queue("mails", Codec.strings()).consume(1, mail -> {});
+                recipes.queue("mails", Codec.strings()).consume(1, _ -> {});
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                         .lines()
                         .forEach(line -> answers.println(mount.propose(Long.parseLong(line), Duration.ofMinutes(1))

@@ -98,7 +98,7 @@ class ConnectionReuseTest {
             }
             try {
                 events.resume();
-            } catch (VMDisconnectedException e) {
+            } catch (VMDisconnectedException _) {
                 return delayed;
             }
         }
@@ -137,7 +137,7 @@ class ConnectionReuseTest {
             while (true) {
                 try {
                     return client.put(server, "key", new byte[] {1}, Duration.ofMinutes(1));
-                } catch (NodeClient.NotConnectedException e) {
+                } catch (NodeClient.NotConnectedException _) {
                     // The test's timeout ends this process.
                 }
             }

@@ -91,7 +91,7 @@ class NodeClientTest {
 
             IntStream.range(0, 4000)
                     .parallel()
-                    .forEach(i -> assertThatThrownBy(() -> client.put(node, "a", new byte[1], DEADLINE))
+                    .forEach(_ -> assertThatThrownBy(() -> client.put(node, "a", new byte[1], DEADLINE))
                             .isInstanceOf(NotConnectedException.class)
                             .hasMessageMatching(".*(does not serve HTTPS|connect timeout).*"));
         }

@@ -53,7 +53,7 @@ class BalancerTest {
     private static boolean accepts(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
-        } catch (IOException refused) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -329,7 +329,7 @@ class DeploymentFilesTest {
     private int status(int id, String path) {
         try (RawClient client = new RawClient(ports.get(2 + id))) {
             return client.ask("GET " + path).status();
-        } catch (IOException notListening) {
+        } catch (IOException _) {
             return 0;
         }
     }

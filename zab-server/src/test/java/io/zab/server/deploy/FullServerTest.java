@@ -81,10 +81,10 @@ class FullServerTest {
             writes.add(shop.config().delete("absent" + i));
             writes.add(shop.config().put("key" + i % 100, new byte[VALUE_BYTES]));
         }
-        writes.forEach(write -> write.handle((result, failure) -> true).join());
+        writes.forEach(write -> write.handle((_, _) -> true).join());
         assertThat(puts).map(put -> put.join().statusCode()).contains(507).isSubsetOf(200, 503, 507);
 
-        Servers.IDS.forEach(id -> servers.await(servers.url(id), "/health/live", text -> true));
+        Servers.IDS.forEach(id -> servers.await(servers.url(id), "/health/live", _ -> true));
         assertThat(billing.lock("other").acquire()).succeedsWithin(ChildJvm.DEADLINE);
         assertThat(hold.isValid()).isTrue();
         assertThat(watchers)
@@ -123,7 +123,7 @@ class FullServerTest {
     private static void writeUntilRefused(IntFunction<CompletableFuture<?>> write) {
         Throwable refusal = null;
         for (int i = 0; refusal == null; i++) {
-            refusal = write.apply(i).handle((result, failure) -> failure).join();
+            refusal = write.apply(i).handle((_, failure) -> failure).join();
         }
         assertThat(refusal).isInstanceOf(LimitExceededException.class);
     }

@@ -219,7 +219,7 @@ class OpenApiTest {
                 tokens.add(run.token());
                 new CountDownLatch(1).await();
             }));
-            servers.await(server, "/jobs/shop:" + name, job -> true);
+            servers.await(server, "/jobs/shop:" + name, _ -> true);
         }
         call("POST /jobs/{name}/trigger", "shop:a");
         long token = tokens.take();
@@ -249,7 +249,7 @@ class OpenApiTest {
         call("GET /health/live");
         call("GET /health/started");
         call("GET /health/ready");
-        servers.await(server, "/health/safe-to-restart", check -> true);
+        servers.await(server, "/health/safe-to-restart", _ -> true);
         call("GET /health/safe-to-restart");
         call("GET /metrics");
         call("POST /backup");

@@ -62,7 +62,7 @@ final class Servers {
             variables.put(id, settings);
             restart(id);
         }
-        IDS.forEach(id -> await(url(id), "/health/ready", text -> true));
+        IDS.forEach(id -> await(url(id), "/health/ready", _ -> true));
     }
 
     static String tokenOf(String tenant) {
@@ -134,7 +134,7 @@ final class Servers {
                     NodeClient.Answer answer = send(server, "GET", path, "");
                     body[0] = answer.text();
                     return answer.status() == 200 && condition.test(body[0]);
-                } catch (IOException notListening) {
+                } catch (IOException _) {
                     return false;
                 } catch (InterruptedException e) {
                     throw new AssertionError(e);

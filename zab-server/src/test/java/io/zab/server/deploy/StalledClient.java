@@ -59,7 +59,7 @@ final class StalledClient implements AutoCloseable {
             }
             out.writeInt(1 << 20);
             out.flush();
-        } catch (IOException closed) {
+        } catch (IOException _) {
             // The server may close a link that holds too much.
         }
     }

@@ -61,7 +61,7 @@ class HttpPressureTest {
         RawClient.await("the node accepts writes", () -> {
             try (RawClient client = new RawClient(port)) {
                 return client.put("/kv/started", "").status() == 200;
-            } catch (IOException notYet) {
+            } catch (IOException _) {
                 return false;
             }
         });
@@ -207,7 +207,7 @@ class HttpPressureTest {
         for (int i = 0; i < 800; i++) {
             try {
                 connect().write(request);
-            } catch (SocketException closed) {
+            } catch (SocketException _) {
                 // The port has already refused it.
             }
         }

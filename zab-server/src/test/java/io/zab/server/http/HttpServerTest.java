@@ -73,7 +73,7 @@ class HttpServerTest {
     @Test
     void closeDoesNotWaitForJettyToLoad() {
         HttpServer loading = new HttpServer(
-                server.address(), Bounds.forHeap(256 << 20), null, new PortThreads(), Key::flag, task -> {});
+                server.address(), Bounds.forHeap(256 << 20), null, new PortThreads(), Key::flag, _ -> {});
 
         assertThat(CompletableFuture.runAsync(loading::close)).succeedsWithin(Duration.ofSeconds(30));
     }

@@ -44,7 +44,7 @@ class ServerBoundsTest {
                 new Bounds(connections, 2 * MIB, upload, stall));
         server.serve(
                 StoreRoutes.of(node, store),
-                (request, table) -> new Gate.Decision(
+                (request, _) -> new Gate.Decision(
                         null,
                         request.header("Authorization") == null ? null : new Gate.Token("member", true, true, false)));
         node.propose(new KvCommand.Put("large", new byte[MIB], new Condition.Always()).encode())

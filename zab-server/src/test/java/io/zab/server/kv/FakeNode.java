@@ -100,7 +100,7 @@ public final class FakeNode implements ZabNode {
         last = last.plus(1);
         byte[] result = store.apply(transaction(last, payload));
         Applied applied = new Applied(last, result);
-        return quorum.thenApply(answered -> applied);
+        return quorum.thenApply(_ -> applied);
     }
 
     static Transaction transaction(Zxid zxid, byte[] payload) {

@@ -22,7 +22,7 @@ class KvLimitTest {
                         key,
                         value,
                         () -> node.propose(new KvCommand.Put(key, value, new Condition.Always()).encode())
-                                .thenApply(applied -> DONE))
+                                .thenApply(_ -> DONE))
                 .join()
                 .status();
     }
@@ -40,7 +40,7 @@ class KvLimitTest {
     @Test
     void putInFlightCountsUntilItEnds() {
         CompletableFuture<Response> pending = new CompletableFuture<>();
-        var unused = limit.admit("a", new byte[2000], () -> pending);
+        var _ = limit.admit("a", new byte[2000], () -> pending);
         assertThat(put("b", 1000)).isEqualTo(507);
 
         pending.cancel(false);

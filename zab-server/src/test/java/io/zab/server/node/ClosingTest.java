@@ -34,7 +34,7 @@ class ClosingTest {
     private void hang() {
         try {
             hangs.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -90,7 +90,7 @@ class ClosingTest {
 
             @Override
             public Snapshot snapshot() {
-                return out -> {};
+                return _ -> {};
             }
 
             @Override
@@ -104,7 +104,7 @@ class ClosingTest {
                 .stateMachine(stuck)
                 .start();
         node.awaitReady(Duration.ofSeconds(20));
-        var unused = node.propose(new byte[1]);
+        var _ = node.propose(new byte[1]);
         applying.await();
         Closing closing = new Closing();
         closing.last("the rest", ENOUGH, () -> closed.add("the rest"));

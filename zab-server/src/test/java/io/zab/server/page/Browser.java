@@ -142,7 +142,7 @@ public final class Browser implements AutoCloseable {
         try {
             driver.findElement(By.cssSelector(selector)).click();
             return true;
-        } catch (NoSuchElementException | StaleElementReferenceException | ElementNotInteractableException e) {
+        } catch (NoSuchElementException | StaleElementReferenceException | ElementNotInteractableException _) {
             // The page has changed since the element was seen, and nothing was clicked.
             return false;
         }

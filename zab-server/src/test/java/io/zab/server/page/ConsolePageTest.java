@@ -56,7 +56,7 @@ class ConsolePageTest {
                 HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0))) {
             server.serve(
                     page.routes(),
-                    (request, table) -> request.path().equals(PageRoutes.STATE)
+                    (request, _) -> request.path().equals(PageRoutes.STATE)
                             ? Gate.Decision.rejected(Response.error(403, "Only this machine"))
                             : Gate.Decision.ADMITTED);
 
@@ -179,11 +179,11 @@ class ConsolePageTest {
 
     private void controlJobs() throws Exception {
         Schedule schedule = Schedule.every(Duration.ofDays(30));
-        zab.job("billing/invoices", schedule).run(run -> {
+        zab.job("billing/invoices", schedule).run(_ -> {
             throw new IOException("The mail server is <b>down</b>");
         });
-        zab.job("shop/cleanup", schedule).run(run -> {});
-        zab.job("shop/reindex", schedule).run(run -> new CountDownLatch(1).await());
+        zab.job("shop/cleanup", schedule).run(_ -> {});
+        zab.job("shop/reindex", schedule).run(_ -> new CountDownLatch(1).await());
         browser.click("a[href='#jobs?']");
         browser.await("[data-operation=trigger]", all -> all.size() == 3);
         press(1, "trigger");
@@ -244,7 +244,7 @@ class ConsolePageTest {
         var hooks = zab.queue(
                 "shop:webhooks", Codec.strings(), QueueOptions.defaults().maxMessages(1));
         ConsumerOptions patient = ConsumerOptions.defaults().backoff(Duration.ofHours(1), Duration.ofHours(1));
-        hooks.consume(1, patient, delivery -> {
+        hooks.consume(1, patient, _ -> {
             throw new IOException("partner answered 503 " + MARKUP);
         });
         hooks.offer("order 1042 shipped").get();
@@ -361,7 +361,7 @@ class ConsolePageTest {
 
     private void mistypeSetting() throws Exception {
         zab.config().put("limit", "1".getBytes(UTF_8)).get();
-        zab.config().setting("limit", TextCodecs.integers(), 0).onChange(limit -> {});
+        zab.config().setting("limit", TextCodecs.integers(), 0).onChange(_ -> {});
         browser.click("a[href='#settings?']");
         press(1, "set");
         browser.click("textarea");

@@ -118,7 +118,7 @@ class MembersPageTest {
                 () -> leader.node
                         .admin()
                         .change(grow, Browser.DEADLINE)
-                        .handle((members, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .join());
 
         browser.awaitText("#voters", "Voters 1, 2, 3. A quorum needs 2.");

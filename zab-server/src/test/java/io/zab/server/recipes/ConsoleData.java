@@ -23,7 +23,7 @@ public final class ConsoleData {
         for (int from = 0; from < values.size(); from += 250) {
             List<T> batch = values.subList(from, Math.min(values.size(), from + 250));
             all(batch, queue::offer);
-            var taken = all(batch, value -> queue.take(Duration.ofHours(1), ServedCluster.DEADLINE));
+            var taken = all(batch, _ -> queue.take(Duration.ofHours(1), ServedCluster.DEADLINE));
             all(taken, delivery -> delivery.orElseThrow().nack(Duration.ZERO, cause));
         }
         return queue;

@@ -58,7 +58,7 @@ class ManyReadersTest {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         return IntStream.range(0, readers)
                 .mapToObj(
-                        i -> http.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                        _ -> http.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
                                 .handle((response, failure) -> failure == null ? response.statusCode() : 0))
                 .toList()
                 .stream()
@@ -72,7 +72,7 @@ class ManyReadersTest {
             if (args[0].startsWith("/work")) {
                 repeat(10_000, i -> zab.workGroup("group").put("item".repeat(25) + i, 1));
             } else if (args[0].startsWith("/holds")) {
-                repeat(15_000, i -> zab.semaphore("permits", 15_000).acquire(1));
+                repeat(15_000, _ -> zab.semaphore("permits", 15_000).acquire(1));
             } else {
                 repeat(300, i -> {
                     Txn txn = zab.config().txn();

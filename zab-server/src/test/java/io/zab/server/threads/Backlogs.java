@@ -19,19 +19,17 @@ final class Backlogs {
     static void fill(OperatedRun run, int id, SplittableRandom choices) {
         run.serve();
         boolean quota = choices.nextBoolean();
-        run.retry("LimitIsSet", deadline -> setLimit(run, id, quota, "1MB"));
+        run.retry("LimitIsSet", _ -> setLimit(run, id, quota, "1MB"));
         for (int size : new int[] {MESSAGE.length, 5000, 500}) {
             run.retry(
                     "FullClusterRefuses",
-                    deadline -> queue(run, id)
+                    _ -> queue(run, id)
                             .offer(new byte[size])
-                            .handle((offered, failure) -> failure instanceof LimitExceededException),
+                            .handle((_, failure) -> failure instanceof LimitExceededException),
                     refused -> refused);
         }
-        run.retry("NeighbourWrites", deadline -> run.recipes(id).config().put("billing:limit", new byte[2000]));
-        run.retry(
-                "LocksWorkWhenFull",
-                deadline -> run.recipes(id).config().put("mail:shedlock/locks/report", new byte[2000]));
+        run.retry("NeighbourWrites", _ -> run.recipes(id).config().put("billing:limit", new byte[2000]));
+        run.retry("LocksWorkWhenFull", _ -> run.recipes(id).config().put("mail:shedlock/locks/report", new byte[2000]));
     }
 
     static CompletableFuture<?> setLimit(OperatedRun run, int id, boolean quota, String size) {
@@ -47,7 +45,7 @@ final class Backlogs {
     static void expectHeldBudget(OperatedRun run, int id) {
         run.retry(
                 "HeldCallNamesTheStep",
-                deadline -> setLimit(run, id, false, "1MB").handle((done, failure) -> String.valueOf(failure)),
+                _ -> setLimit(run, id, false, "1MB").handle((_, failure) -> String.valueOf(failure)),
                 failure -> failure.contains("zab finish-upgrade"));
     }
 
@@ -55,15 +53,15 @@ final class Backlogs {
         run.serve();
         run.retry(
                 "BacklogDrains",
-                deadline -> {
+                _ -> {
                     WorkQueue<byte[]> queue = queue(run, id);
                     return queue.take(Workload.DEADLINE, Duration.ZERO)
                             .thenCompose(taken ->
                                     taken.isPresent() ? taken.get().ack() : CompletableFuture.completedFuture(false))
-                            .thenCompose(done -> queue.stats());
+                            .thenCompose(_ -> queue.stats());
                 },
                 stats -> stats.bytes() == 0);
-        run.retry("DrainedClusterAccepts", deadline -> queue(run, id).offer(MESSAGE));
+        run.retry("DrainedClusterAccepts", _ -> queue(run, id).offer(MESSAGE));
     }
 
     private static WorkQueue<byte[]> queue(OperatedRun run, int id) {

@@ -62,7 +62,7 @@ final class DatabaseFaults {
     private static void hang(CountDownLatch over) {
         try {
             over.await();
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             over.countDown();
             Thread.currentThread().interrupt();
         }

@@ -117,7 +117,7 @@ final class Incarnation implements NodeListener {
                 case 0 -> watch(node.read(ledger::size, deadline), (size, failure) -> order.read(seen, size, failure));
                 case 1 ->
                     watch(node.readLocal(ledger::size, deadline), (size, failure) -> order.read(0, size, failure));
-                default -> propose(Long.BYTES << random.nextInt(9), deadline, applied -> {});
+                default -> propose(Long.BYTES << random.nextInt(9), deadline, _ -> {});
             }
         }
     }
@@ -132,12 +132,12 @@ final class Incarnation implements NodeListener {
     }
 
     void transferLeadership() {
-        watch(node.transferLeadership(), (nothing, failure) -> {});
+        watch(node.transferLeadership(), (_, _) -> {});
     }
 
     private <T> void watch(CompletableFuture<T> future, BiConsumer<T, Throwable> stage) {
         open.incrementAndGet();
-        var unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((result, failure) -> {
             try {
                 stage.accept(result, failure);
             } catch (RuntimeException e) {

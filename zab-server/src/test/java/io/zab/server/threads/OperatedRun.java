@@ -57,10 +57,10 @@ final class OperatedRun extends ThreadedRun {
         for (String item : Workload.ITEMS) {
             retry(
                     "ClusterStarts",
-                    deadline -> clients.get(1).recipes().workGroup("work").put(item, 1));
+                    _ -> clients.get(1).recipes().workGroup("work").put(item, 1));
         }
         Stream.of(Deployment.OBSERVER, Deployment.STATELESS)
-                .filter(id -> random.nextBoolean())
+                .filter(_ -> random.nextBoolean())
                 .forEach(this::restart);
         if (deployment.release.previousZab()) {
             rollouts.upgradeZabAndHold(random.split());
@@ -91,7 +91,7 @@ final class OperatedRun extends ThreadedRun {
 
     @Override
     Incarnation start(int id, int number, SplittableRandom choices) {
-        SimDisk disk = deployment.disks.computeIfAbsent(id, any -> new SimDisk("disk" + id, choices.split()));
+        SimDisk disk = deployment.disks.computeIfAbsent(id, _ -> new SimDisk("disk" + id, choices.split()));
         return new Incarnation(number, disk, order, choices, process -> {
             var account = deployment.releaseOf(id).newAccount();
             Transport transport = network.transport();
@@ -208,7 +208,7 @@ final class OperatedRun extends ThreadedRun {
             Incarnation writer = incarnations.get(id);
             if (writer.hasAnsweredAll()) {
                 for (int i = 0; i < 16; i++) {
-                    writer.propose(2048 << choices.nextInt(2), deadline(5), applied -> {});
+                    writer.propose(2048 << choices.nextInt(2), deadline(5), _ -> {});
                 }
             }
             return order.seen() >= goal;
@@ -326,7 +326,7 @@ final class OperatedRun extends ThreadedRun {
     }
 
     <T> void retry(String invariant, Function<Duration, CompletableFuture<T>> request) {
-        retry(invariant, request, result -> true);
+        retry(invariant, request, _ -> true);
     }
 
     /** Repeats a request until its result is accepted, because a pending fault or a stall may fail any attempt. */

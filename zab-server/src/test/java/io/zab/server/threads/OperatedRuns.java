@@ -81,7 +81,7 @@ public final class OperatedRuns implements Callable<Integer> {
                             seed -> {
                                 started.incrementAndGet();
                                 Stream<Operation> steps = operations.isEmpty()
-                                        ? generate(seed, with).stream().takeWhile(step -> inTime.getAsBoolean())
+                                        ? generate(seed, with).stream().takeWhile(_ -> inTime.getAsBoolean())
                                         : operations.stream();
                                 OperatedRun run = new OperatedRun(seed, Duration.ofSeconds(waitSeconds), folder);
                                 Violation broken = run.run(steps);

@@ -75,7 +75,7 @@ class RepairCrashTest {
         }
         nodes.get(0).admin().repair(WRONG, PeerId.of(1), WAIT).get();
         synchronized (disk) {
-            disk.tellChanges(change -> {});
+            disk.tellChanges(_ -> {});
             beforeChange("the end");
         }
 
@@ -97,7 +97,7 @@ class RepairCrashTest {
             renamed = false;
             try {
                 disk.wait(200);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -54,7 +54,7 @@ final class Repairs {
         run.retry(
                 "WrongNodeIsSuspended",
                 deadline -> run.node(other).admin().compareReplicas(deadline),
-                result -> isSuspended(id));
+                _ -> isSuspended(id));
         run.writeSnapshots(other, choices);
         run.deploy(id, run.deployment.release);
     }

@@ -113,7 +113,7 @@ final class Rollouts {
             reached.add(0, id);
             try {
                 run.deploy(id, release);
-            } catch (StartException refused) {
+            } catch (StartException _) {
                 break;
             }
             run.loadUntil(Duration.ofSeconds(10), () -> run.isReady(id), choices);

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 final class Services implements AutoCloseable {
     private static final int FIRST_ID = 20;
     private static final int PORTS = 5;
-    private static final ClientPort.Tokens TOKENS = token -> new Rights("any", List.of(Rights.ANY), List.of(), 100);
+    private static final ClientPort.Tokens TOKENS = _ -> new Rights("any", List.of(Rights.ANY), List.of(), 100);
 
     private record Running(Zab zab, Workload.Client client) {}
 

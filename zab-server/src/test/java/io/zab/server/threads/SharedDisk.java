@@ -69,22 +69,21 @@ final class SharedDisk {
     }
 
     private <T> T guarded(Class<T> type, T target) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, values) -> {
-                    if (method.getName().equals("sync")) {
-                        LockSupport.parkNanos(300_000); // Like a real fsync, this lets other threads run ahead.
-                    }
-                    synchronized (disk) {
-                        if (gone && method.getExceptionTypes().length > 0) {
-                            throw new IOException(SimDisk.FAILURE + ": the power is gone");
-                        }
-                        try {
-                            Object result = method.invoke(target, values);
-                            return result instanceof DiskFile file ? guarded(DiskFile.class, file) : result;
-                        } catch (InvocationTargetException e) {
-                            throw e.getCause();
-                        }
-                    }
-                }));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, values) -> {
+            if (method.getName().equals("sync")) {
+                LockSupport.parkNanos(300_000); // Like a real fsync, this lets other threads run ahead.
+            }
+            synchronized (disk) {
+                if (gone && method.getExceptionTypes().length > 0) {
+                    throw new IOException(SimDisk.FAILURE + ": the power is gone");
+                }
+                try {
+                    Object result = method.invoke(target, values);
+                    return result instanceof DiskFile file ? guarded(DiskFile.class, file) : result;
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            }
+        }));
     }
 }

@@ -23,10 +23,10 @@ final class SmallHeaps {
     void deployAndUndo(int canary, boolean everywhere, SplittableRandom choices) {
         run.serve();
         int other = run.correctVoterOtherThan(canary);
-        run.retry("LimitIsSet", deadline -> Backlogs.setLimit(run, other, false, "default"));
+        run.retry("LimitIsSet", _ -> Backlogs.setLimit(run, other, false, "default"));
         for (int left = choices.nextInt(9, 16); left > 0; left--) {
             String key = "bulk:" + left;
-            run.retry("NeighbourWrites", deadline -> run.recipes(other).config().put(key, VALUE));
+            run.retry("NeighbourWrites", _ -> run.recipes(other).config().put(key, VALUE));
         }
         List<Integer> reached = everywhere ? run.deployment.voters : List.of(canary);
         reached.forEach(id -> run.deploy(id, run.deployment.release.withHeap(1)));
@@ -43,7 +43,7 @@ final class SmallHeaps {
         }
         run.supervise("UndoneRolloutServesAgain", () -> clusterLimit(other) > SMALL_BYTES);
         write("UndoneRolloutServesAgain", other, accepted -> accepted);
-        run.retry("BacklogDrains", deadline -> deleteAll(other));
+        run.retry("BacklogDrains", _ -> deleteAll(other));
     }
 
     /** Polling with writes instead would fill the change log, and with it every snapshot on the simulated disks. */
@@ -66,13 +66,13 @@ final class SmallHeaps {
     private void write(String invariant, int id, Predicate<Boolean> expected) {
         run.retry(
                 invariant,
-                deadline -> run.recipes(id)
+                _ -> run.recipes(id)
                         .config()
                         .delete("bulk:0")
-                        .thenCompose(deleted -> run.recipes(id)
+                        .thenCompose(_ -> run.recipes(id)
                                 .config()
                                 .put("bulk:0", new byte[2 * VALUE.length])
-                                .thenApply(revision -> true))
+                                .thenApply(_ -> true))
                         .exceptionallyCompose(failure -> failure.getCause() instanceof LimitExceededException
                                 ? CompletableFuture.completedFuture(false)
                                 : CompletableFuture.failedFuture(failure)),

@@ -54,7 +54,7 @@ class ThreadLimitTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -115,7 +115,7 @@ class ThreadLimitTest {
     void jobRunsAfterTheShortage() throws Exception {
         shortage.begin();
         CompletableFuture<Boolean> ran = new CompletableFuture<>();
-        zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> ran.complete(true));
+        zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(_ -> ran.complete(true));
 
         assertThat(resultAfterShortage(ran, 2)).isTrue();
     }
@@ -135,11 +135,11 @@ class ThreadLimitTest {
     void closeCompletesTheStagesOfFuturesDuringTheShortage() throws Exception {
         shortage.begin();
         var hold = zab.lock("billing").acquireBlocking();
-        CompletableFuture<Boolean> lost = hold.lost().thenApply(any -> true);
-        CompletableFuture<Boolean> failed = zab.lock("billing").acquire().handle((any, failure) -> failure != null);
+        CompletableFuture<Boolean> lost = hold.lost().thenApply(_ -> true);
+        CompletableFuture<Boolean> failed = zab.lock("billing").acquire().handle((_, failure) -> failure != null);
         CountDownLatch ended = new CountDownLatch(2);
-        var unusedLoss = lost.thenRun(ended::countDown);
-        var unusedFailure = failed.thenRun(ended::countDown);
+        var _ = lost.thenRun(ended::countDown);
+        var _ = failed.thenRun(ended::countDown);
 
         zab.close();
 
@@ -153,7 +153,7 @@ class ThreadLimitTest {
         Thread test = Thread.currentThread();
         CompletableFuture<Boolean> inCallback;
         do {
-            inCallback = echo.propose(1L).thenApply(any -> {
+            inCallback = echo.propose(1L).thenApply(_ -> {
                 if (Thread.currentThread().equals(test)) {
                     return false; // The proposal was complete before it got this stage.
                 }
@@ -180,7 +180,7 @@ class ThreadLimitTest {
     }
 
     private CompletableFuture<String> query() {
-        return echo.query(machine -> cancelled -> "answer");
+        return echo.query(_ -> _ -> "answer");
     }
 
     @Test
@@ -242,8 +242,7 @@ class ThreadLimitTest {
     @Test
     void httpServerAnswersWithTheThreadsThatItHas() throws Exception {
         try (HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            server.serve(
-                    (request, threads) -> CompletableFuture.supplyAsync(() -> Response.json(200, Map.of()), threads));
+            server.serve((_, threads) -> CompletableFuture.supplyAsync(() -> Response.json(200, Map.of()), threads));
             shortage.begin();
             List<Socket> sockets = new ArrayList<>();
             for (int i = 0; i < 20; i++) {

@@ -60,7 +60,7 @@ class ThreadedRun {
 
     Stream<Operation> generateFaults() {
         List<Kind> kinds = new ArrayList<>(List.of(Kind.RESTART));
-        Kind.faults().stream().filter(fault -> random.nextBoolean()).forEach(kinds::add);
+        Kind.faults().stream().filter(_ -> random.nextBoolean()).forEach(kinds::add);
         return Stream.generate(() -> Operation.choose(kinds, 3, random)).limit(FAULTS);
     }
 
@@ -170,7 +170,7 @@ class ThreadedRun {
                 incarnation.ledger.whileWriting(() -> incarnation.disk.injectFailure(failure));
             }
             case CALLBACK_CLOSES ->
-                incarnation.propose(Long.BYTES, Duration.ofMillis(200), applied -> incarnation.node.close());
+                incarnation.propose(Long.BYTES, Duration.ofMillis(200), _ -> incarnation.node.close());
             case EXECUTOR_ENDS -> {
                 incarnation.endExecutor();
                 incarnation.burst(faultRandom);
@@ -218,7 +218,7 @@ class ThreadedRun {
         where.accept(() -> {
             try {
                 over.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });

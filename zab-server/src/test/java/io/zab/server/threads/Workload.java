@@ -46,7 +46,7 @@ final class Workload {
         WorkQueue<Long> queue =
                 recipes.queue("queue", Codec.longs(), QueueOptions.defaults().maxAttempts(1000));
         queue.consume(1, delivery -> handled.add(delivery.value()));
-        recipes.job("job", Schedule.every(Duration.ofSeconds(1))).run(run -> jobRuns.incrementAndGet());
+        recipes.job("job", Schedule.every(Duration.ofSeconds(1))).run(_ -> jobRuns.incrementAndGet());
         recipes.workGroup("work").join(ITEMS.size(), new WorkHandler() {
             @Override
             public void start(String item, Hold hold) {
@@ -120,7 +120,7 @@ final class Workload {
 
     void track(CompletableFuture<?> future) {
         open.add(future);
-        var unused = future.whenComplete((result, failure) -> open.remove(future));
+        var _ = future.whenComplete((_, _) -> open.remove(future));
     }
 
     boolean hasAnsweredAll() {

@@ -239,7 +239,7 @@ class ClientTlsTest {
         try (Socket socket = new Socket("127.0.0.1", port)) {
             socket.getOutputStream().write("ruok".getBytes(StandardCharsets.US_ASCII));
             return socket.getInputStream().read() >= 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -72,7 +72,7 @@ class KerberosTest {
         config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, user);
         config.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, Kdc.SERVICE);
         return new ZooKeeper(
-                "127.0.0.1:" + node.server().address().orElseThrow().getPort(), 60_000, event -> {}, config);
+                "127.0.0.1:" + node.server().address().orElseThrow().getPort(), 60_000, _ -> {}, config);
     }
 
     @Test

@@ -60,7 +60,7 @@ class LeaderKillTest {
                 CuratorFramework rival = Clients.connect(ports.get(survivors.get(1)));
                 LeaderLatch waiting = new LeaderLatch(rival, "/latch", "rival")) {
             for (CuratorFramework client : List.of(owner, rival)) {
-                client.getConnectionStateListenable().addListener((unused, state) -> {
+                client.getConnectionStateListenable().addListener((_, state) -> {
                     if (state != ConnectionState.CONNECTED) {
                         interruptions.add(state);
                     }

@@ -105,7 +105,7 @@ final class BankCluster implements AutoCloseable {
                     allowedTransfers.acquire();
                     paid.addAndGet(pay(node, "") ? 1 : 0);
                 }
-            } catch (IOException | InterruptedException e) {
+            } catch (IOException | InterruptedException _) {
                 // The node was killed. The test checks its exit status.
             }
         });

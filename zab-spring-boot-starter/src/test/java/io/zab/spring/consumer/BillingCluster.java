@@ -90,7 +90,7 @@ final class BillingCluster implements AutoCloseable {
             for (ZabNode node : nodes) {
                 try {
                     node.transferLeadership(PeerId.of(1)).get();
-                } catch (ExecutionException e) {
+                } catch (ExecutionException _) {
                     // This node is not the leader, or the application is not up to date yet.
                 }
                 epoch[0] = node.status().epoch();

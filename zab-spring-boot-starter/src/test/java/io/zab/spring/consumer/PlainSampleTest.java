@@ -91,7 +91,7 @@ class PlainSampleTest {
     private boolean passes(int port, String probe) throws InterruptedException {
         try {
             return send(get(port, probe)).statusCode() == 200;
-        } catch (IOException notListeningYet) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -183,7 +183,7 @@ class StatelessServicesTest {
 
     private void startReplicas() throws IOException {
         for (String service : SERVICES) {
-            List<ChildProcess> running = replicas.computeIfAbsent(service, name -> new ArrayList<>());
+            List<ChildProcess> running = replicas.computeIfAbsent(service, _ -> new ArrayList<>());
             while (running.size() < 2) {
                 ChildProcess replica = ChildProcess.java(
                         directory,
@@ -309,7 +309,7 @@ class StatelessServicesTest {
                     .openConnection();
             connection.setReadTimeout((int) Contexts.DEADLINE.toMillis());
             return json.readTree(connection.getInputStream());
-        } catch (IOException notServing) {
+        } catch (IOException _) {
             return json.missingNode();
         }
     }

@@ -32,7 +32,7 @@ final class RepeatAfterStall implements InvocationInterceptor {
         for (int run = 1; ; run++) {
             Watch watch = new Watch(clock);
             ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-            var unused = timer.scheduleWithFixedDelay(watch::hasStalled, 0, 20, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleWithFixedDelay(watch::hasStalled, 0, 20, TimeUnit.MILLISECONDS);
             try {
                 (run == 1 ? first : again).execute();
                 return;

@@ -133,7 +133,7 @@ class ZabLockProviderTest {
     void expiredLockIsTakenEvenIfItsKeyIsDeletedMeanwhile() {
         new LockTable(zab.config()).acquire("report", UUID.randomUUID(), Duration.ZERO);
         LockTable table = new LockTable((ConfigStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (_, method, arguments) -> {
                     if (method.getName().equals("put")) {
                         zab.config().delete("shedlock/locks/report").join();
                     }
@@ -149,7 +149,7 @@ class ZabLockProviderTest {
 
     private LockTable tableWhoseWritesAnswer(Function<Object, CompletableFuture<Object>> answer) {
         return new LockTable((ConfigStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (_, method, arguments) -> {
                     CompletableFuture<?> result = (CompletableFuture<?>) method.invoke(zab.config(), arguments);
                     return method.getName().equals("compareAndSet") ? answer.apply(result.join()) : result;
                 }));

@@ -141,7 +141,7 @@ final class ClusterNodes<T extends @Nullable Object> {
     /** Runs the setup function to get new state machines. */
     ZabNodeBuilder setUpUnstarted(int id) {
         ZabNodeBuilder builder = ZabNode.builder();
-        var unused = setup.apply(id, builder);
+        var _ = setup.apply(id, builder);
         return builder;
     }
 

@@ -34,7 +34,7 @@ final class Incarnation<T extends @Nullable Object> {
             entered.countDown();
             try {
                 released.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // The test closed the paused node directly, and close() ran out of time.
                 Thread.currentThread().interrupt();
             }
@@ -98,7 +98,7 @@ final class Incarnation<T extends @Nullable Object> {
         CountDownLatch entered = requestPause().entered;
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAUSE_WAIT_SECONDS);
         while (!control.isHalted() && System.nanoTime() - until < 0) {
-            if (Waiting.uninterruptibly(until, left -> entered.await(10, TimeUnit.MILLISECONDS))) {
+            if (Waiting.uninterruptibly(until, _ -> entered.await(10, TimeUnit.MILLISECONDS))) {
                 return true;
             }
         }

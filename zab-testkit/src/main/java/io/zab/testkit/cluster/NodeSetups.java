@@ -42,7 +42,7 @@ final class NodeSetups {
                     + " Add such a method, or " + USE_FACTORY);
         }
         Supplier<Object> creator = creator(type);
-        return (id, builder) -> {
+        return (_, builder) -> {
             Object instance = creator.get();
             if (instance instanceof StateMachine machine) {
                 builder.stateMachine(machine);
@@ -81,7 +81,7 @@ final class NodeSetups {
                     + ">. Change one of the two types");
         }
         return factory.getParameterCount() == 1
-                ? (id, builder) -> ReflectionSupport.invokeMethod(factory, null, builder)
+                ? (_, builder) -> ReflectionSupport.invokeMethod(factory, null, builder)
                 : (id, builder) -> ReflectionSupport.invokeMethod(factory, null, id, builder);
     }
 

@@ -67,7 +67,7 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
             List<Transaction> batch = history.subList(from, to);
             List<String> results = attempt(() -> apply(original, batch));
             if (view != null) {
-                var unused = view.get();
+                var _ = view.get();
             }
             if (results == null) {
                 // That proves nothing: the copy has no node, and lacks any state that came from a backup.
@@ -166,7 +166,7 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
     private static <T> @Nullable T attempt(Supplier<@Nullable T> step) {
         try {
             return step.get();
-        } catch (RuntimeException | AssertionError e) {
+        } catch (RuntimeException | AssertionError _) {
             return null;
         }
     }

@@ -99,7 +99,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      */
     public static <M extends StateMachine> TestCluster<M> start(int size, Supplier<M> stateMachine) {
         Objects.requireNonNull(stateMachine, "stateMachine");
-        return start(size, (id, builder) -> {
+        return start(size, (_, builder) -> {
             M machine = stateMachine.get();
             builder.stateMachine(machine);
             return machine;
@@ -116,7 +116,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      */
     public static <T extends @Nullable Object> TestCluster<T> start(int size, Function<ZabNodeBuilder, T> setup) {
         Objects.requireNonNull(setup, "setup");
-        return start(size, (id, builder) -> setup.apply(builder));
+        return start(size, (_, builder) -> setup.apply(builder));
     }
 
     /**

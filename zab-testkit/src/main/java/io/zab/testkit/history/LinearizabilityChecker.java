@@ -69,7 +69,7 @@ public final class LinearizabilityChecker<S, I, O> {
     public HistoryReport check(Collection<Operation<I, O>> history) {
         Map<String, List<Operation<I, O>>> byKey = new TreeMap<>();
         for (Operation<I, O> operation : history) {
-            byKey.computeIfAbsent(operation.key(), key -> new ArrayList<>()).add(operation);
+            byKey.computeIfAbsent(operation.key(), _ -> new ArrayList<>()).add(operation);
         }
         return new HistoryReport(byKey.entrySet().stream()
                 .map(entry -> check(entry.getKey(), new KeyHistory<>(entry.getValue())))

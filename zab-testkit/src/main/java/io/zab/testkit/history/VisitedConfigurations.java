@@ -18,7 +18,7 @@ final class VisitedConfigurations<S> {
 
     /** Marks a configuration as visited and returns whether it was new. */
     boolean add(Configuration<S> configuration) {
-        List<BigInteger> known = usedAt.computeIfAbsent(configuration.point(), point -> new ArrayList<>(1));
+        List<BigInteger> known = usedAt.computeIfAbsent(configuration.point(), _ -> new ArrayList<>(1));
         BigInteger used = configuration.used();
         compared = known.size();
         for (BigInteger fewer : known) {

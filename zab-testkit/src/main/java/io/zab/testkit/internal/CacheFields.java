@@ -46,7 +46,7 @@ final class CacheFields {
                 }
             }
             return value.equals(copy);
-        } catch (ReflectiveOperationException | RuntimeException | AssertionError | StackOverflowError e) {
+        } catch (ReflectiveOperationException | RuntimeException | AssertionError | StackOverflowError _) {
             return false; // Either equals needs the omitted field, or nothing is known about the fields.
         }
     }

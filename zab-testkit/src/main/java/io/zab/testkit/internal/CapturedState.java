@@ -66,7 +66,7 @@ public final class CapturedState {
         this.digest = digest;
         this.fields = null;
         this.onDisk = false;
-        this.onReordered = other -> {};
+        this.onReordered = _ -> {};
     }
 
     private static byte[] contentsOf(Replica replica, byte[] snapshot) {

@@ -142,11 +142,11 @@ public final class CrashChecker {
     }
 
     private static Snapshot contentsView(Replica replica) {
-        return Objects.requireNonNullElse(((OnDiskState) replica.machine()).replicaContents(), out -> {});
+        return Objects.requireNonNullElse(((OnDiskState) replica.machine()).replicaContents(), _ -> {});
     }
 
     private static Snapshot digestView(Replica replica) {
-        Snapshot nothing = out -> {};
+        Snapshot nothing = _ -> {};
         return Objects.requireNonNullElse(replica.machine().replicaDigest().view(() -> nothing), nothing);
     }
 
@@ -284,7 +284,7 @@ public final class CrashChecker {
     private @Nullable Stored tryRecover(FolderImage image) {
         try {
             return recover(image);
-        } catch (RuntimeException | AssertionError unreadable) {
+        } catch (RuntimeException | AssertionError _) {
             return null;
         }
     }

@@ -65,7 +65,7 @@ final class FolderImage {
                 byte[] bytes = file.isDirectory() ? null : Files.readAllBytes(path);
                 entries.put(folder.relativize(path).toString(), new Entry(bytes, file.fileKey()));
             }
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | UncheckedIOException _) {
             return null;
         }
         return new FolderImage(entries);
@@ -76,7 +76,7 @@ final class FolderImage {
             for (Map.Entry<String, Entry> entry : entries.entrySet()) {
                 byte[] bytes = entry.getValue().bytes;
                 Path path = folder.resolve(entry.getKey());
-                var unused = bytes == null ? Files.createDirectories(path) : Files.write(path, bytes);
+                var _ = bytes == null ? Files.createDirectories(path) : Files.write(path, bytes);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot copy a database to " + folder, e);

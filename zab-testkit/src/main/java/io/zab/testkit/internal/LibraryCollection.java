@@ -160,7 +160,7 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
         String method = PublicMethods.has(value, "size") ? "size" : "length";
         try {
             return PublicMethods.has(value, method) ? ((Number) call(value, method)).longValue() : -1;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return -1; // For example, a range has more elements than an int can count.
         }
     }

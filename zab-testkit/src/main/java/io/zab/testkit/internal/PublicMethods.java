@@ -48,7 +48,7 @@ final class PublicMethods {
         return METHODS.get(owner)
                 .computeIfAbsent(
                         arity == 0 ? name : name + "/" + arity,
-                        unused -> supertypes(owner)
+                        _ -> supertypes(owner)
                                 .flatMap(type -> Stream.of(type.getMethods()))
                                 .filter(method -> method.getName().equals(name) && method.getParameterCount() == arity)
                                 .filter(Method::trySetAccessible)

@@ -54,7 +54,7 @@ public record Replica(
         applier = transaction -> {
             try {
                 return unguarded.apply(transaction);
-            } catch (CommandRejectedException e) {
+            } catch (CommandRejectedException _) {
                 return REJECTED.getBytes(StandardCharsets.UTF_8);
             }
         };

@@ -70,7 +70,7 @@ public abstract class SnapshotChecker<M> {
                 try {
                     expected = captureRestored(now);
                     actual = captureRestored(later);
-                } catch (RuntimeException | AssertionError unreadable) {
+                } catch (RuntimeException | AssertionError _) {
                     actual = new CapturedState(later);
                     expected = new CapturedState(now);
                 }
@@ -110,7 +110,7 @@ public abstract class SnapshotChecker<M> {
             M empty = fresh();
             initial = snapshotOf(empty);
             discard(empty);
-            var unused = captureRestored(initial);
+            var _ = captureRestored(initial);
         } catch (RuntimeException | AssertionError e) {
             onUncopyableInitialState(e);
             return;

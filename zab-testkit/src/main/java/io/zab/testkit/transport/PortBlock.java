@@ -38,7 +38,7 @@ final class PortBlock implements AutoCloseable {
             try {
                 socket.bind(loopback(first));
                 return new PortBlock(socket, first);
-            } catch (IOException claimed) {
+            } catch (IOException _) {
                 // Try the next block.
             }
         }
@@ -53,7 +53,7 @@ final class PortBlock implements AutoCloseable {
             try (ServerSocket probe = new ServerSocket()) {
                 probe.bind(loopback(first + offset));
                 ports.add(first + offset);
-            } catch (IOException taken) {
+            } catch (IOException _) {
                 // Try the next port.
             }
         }

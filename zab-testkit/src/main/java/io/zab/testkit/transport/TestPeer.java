@@ -107,7 +107,7 @@ public final class TestPeer implements LinkListener, AutoCloseable {
 
     /** Waits for the next unconsumed event of the given kind and returns it, consuming all events before it. */
     public synchronized <E extends LinkEvent> E next(Class<E> kind) {
-        return next(kind, any -> true);
+        return next(kind, _ -> true);
     }
 
     /** Like {@link #next(Class)}, but also skips events that do not satisfy {@code fits}. */

@@ -81,7 +81,7 @@ public abstract class TransportConformance extends MessageConformance {
             two.next(LinkEvent.Down.class);
         }
         two.all(LinkEvent.Received.class)
-                .forEach(event -> received.computeIfAbsent(event.link(), link -> new ArrayList<>())
+                .forEach(event -> received.computeIfAbsent(event.link(), _ -> new ArrayList<>())
                         .add(numberOf(event.message())));
         // The messages received on each link are a prefix of those sent in one round.
         received.values().forEach(numbers -> {
@@ -163,7 +163,7 @@ public abstract class TransportConformance extends MessageConformance {
             try {
                 latch.await();
                 return;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // Only the test may end this wait.
             }
         }

@@ -42,7 +42,7 @@ public final class SampleSections {
                 assertThat(section.readAllBytes()).hasSize(announced);
             }
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

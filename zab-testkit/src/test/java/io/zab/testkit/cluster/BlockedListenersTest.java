@@ -34,7 +34,7 @@ class BlockedListenersTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

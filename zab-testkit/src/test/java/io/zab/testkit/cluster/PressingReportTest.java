@@ -79,7 +79,7 @@ class PressingReportTest {
 
     private static void propose(ZabNode node, int count, Duration timeout) {
         for (int i = 0; i < count; i++) {
-            var unused = node.propose(new byte[1], timeout);
+            var _ = node.propose(new byte[1], timeout);
         }
     }
 
@@ -116,14 +116,14 @@ class PressingReportTest {
     }
 
     private Transport watched(Transport transport) {
-        return proxy(Transport.class, (self, method, arguments) -> {
+        return proxy(Transport.class, (_, method, arguments) -> {
             Object result = method.invoke(transport, arguments);
             return result instanceof Endpoint endpoint ? watched(endpoint) : result;
         });
     }
 
     private Endpoint watched(Endpoint endpoint) {
-        return proxy(Endpoint.class, (self, method, arguments) -> {
+        return proxy(Endpoint.class, (_, method, arguments) -> {
             Object message = method.getName().equals("send") ? arguments[2] : null;
             if (message instanceof Message.HeartbeatAck reply) {
                 replies.add(reply);
@@ -144,7 +144,7 @@ class PressingReportTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

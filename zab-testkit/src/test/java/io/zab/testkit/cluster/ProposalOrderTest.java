@@ -28,7 +28,7 @@ class ProposalOrderTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicaChecksTest {
-    private static final Function<Tally, StateDigest> DEFAULT = tally -> StateDigest.ofSnapshot();
+    private static final Function<Tally, StateDigest> DEFAULT = _ -> StateDigest.ofSnapshot();
 
     enum Bug {
         NONE,
@@ -132,7 +132,7 @@ class ReplicaChecksTest {
     @Test
     void snapshotThatIsDeclaredAsTheDigestHidesNoOmittedField() {
         try (var cluster = TestCluster.start(1, builder -> {
-            var tally = new Tally(Bug.SNAPSHOT_OMITS, 16, any -> StateDigest.ofSnapshot(1));
+            var tally = new Tally(Bug.SNAPSHOT_OMITS, 16, _ -> StateDigest.ofSnapshot(1));
             var mount = Mount.of(1, "tally", 1, Codec.longs(), tally);
             builder.mount(mount);
             return mount;
@@ -145,7 +145,7 @@ class ReplicaChecksTest {
 
     @Test
     void snapshotThatIsDeclaredAsTheDigestMustHaveOneOrder() {
-        try (var cluster = start(Bug.NONE, tally -> StateDigest.ofSnapshot(1))) {
+        try (var cluster = start(Bug.NONE, _ -> StateDigest.ofSnapshot(1))) {
             assertThatThrownBy(cluster::assertReplicasAgree).hasMessageContaining("the digests differ");
         }
     }
@@ -263,7 +263,7 @@ class ReplicaChecksTest {
             return StateDigest.of(1, out -> out.writeLong(last));
         };
         try (var ignored = start(Bug.RANDOM, onlyLast);
-                var optedOut = start(Bug.RANDOM, tally -> StateDigest.none());
+                var optedOut = start(Bug.RANDOM, _ -> StateDigest.none());
                 var omitted = start(Bug.SNAPSHOT_OMITS, onlyLast)) {
             ignored.assertReplicasAgree();
             optedOut.assertReplicasAgree();
@@ -279,14 +279,14 @@ class ReplicaChecksTest {
         CountDownLatch interrupted = new CountDownLatch(1);
         class Feeding extends Tally {
             Feeding() {
-                super(Bug.NONE, 16, tally -> StateDigest.of(1, out -> {}));
+                super(Bug.NONE, 16, _ -> StateDigest.of(1, _ -> {}));
             }
 
             @Override
             public Long apply(Long key, Transaction transaction) {
                 try {
                     feed.put(key);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted.countDown();
                 }
                 return super.apply(key, transaction);

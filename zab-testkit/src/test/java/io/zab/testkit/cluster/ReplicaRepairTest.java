@@ -88,7 +88,7 @@ class ReplicaRepairTest {
     private TestCluster<Sum> cluster;
 
     private void start(int snapshotEvery) throws Exception {
-        cluster = TestCluster.start(3, (id, builder) -> {
+        cluster = TestCluster.start(3, (_, builder) -> {
             Sum sum = new Sum();
             builder.dynamicMembership()
                     .timeouts(Timeouts.defaults())
@@ -227,7 +227,7 @@ class ReplicaRepairTest {
 
     @Test
     void nodeWhosePayloadLimitRulesOutAComparisonWritesNothing() {
-        cluster = TestCluster.start(3, (id, builder) -> {
+        cluster = TestCluster.start(3, (_, builder) -> {
             Sum sum = new Sum();
             builder.payloadBytesMax(8).timeouts(Timeouts.defaults()).stateMachine(sum);
             return sum;

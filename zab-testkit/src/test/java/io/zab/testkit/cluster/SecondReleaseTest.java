@@ -345,7 +345,7 @@ class SecondReleaseTest {
         assertThatThrownBy(() -> Backups.salvage(data.resolve("1"), null, List.of(mountOf(Swapped.class)), backup))
                 .hasMessageContainingAll("would misread", "Link.parent moved");
         assertThat(backup).doesNotExist();
-        var unused = Backups.salvage(data.resolve("1"), null, List.of(mountOf(First.class)), backup);
+        var _ = Backups.salvage(data.resolve("1"), null, List.of(mountOf(First.class)), backup);
         assertThat(backup).exists();
     }
 

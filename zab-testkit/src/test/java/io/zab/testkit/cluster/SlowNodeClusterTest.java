@@ -122,7 +122,7 @@ class SlowNodeClusterTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

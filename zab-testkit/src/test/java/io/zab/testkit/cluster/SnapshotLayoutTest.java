@@ -395,7 +395,7 @@ class SnapshotLayoutTest {
                 byte[] bytes = in.readAllBytes();
                 try {
                     balance = balanceOf(codec(type).decode(bytes));
-                } catch (IOException older) {
+                } catch (IOException _) {
                     balance = balanceOf(codec(type(longer, "StateV1")).decode(bytes));
                 }
             }

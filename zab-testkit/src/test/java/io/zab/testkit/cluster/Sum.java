@@ -85,7 +85,7 @@ final class Sum implements TypedStateMachine<Long, Long>, MountListener {
     public void onClosing() {
         try {
             host.propose(Codec.longs().encode(ON_CLOSING), 1, host.proposeTimeout(), MountHost.Lane.CONTROL)
-                    .exceptionally(failure -> null)
+                    .exceptionally(_ -> null)
                     .join();
         } catch (IOException e) {
             throw new AssertionError(e);

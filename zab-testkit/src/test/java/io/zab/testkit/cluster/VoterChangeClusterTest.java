@@ -149,7 +149,7 @@ class VoterChangeClusterTest {
 
         Members seen = node.admin()
                 .change(growth, WAIT)
-                .thenApply(done -> node.admin().members())
+                .thenApply(_ -> node.admin().members())
                 .join();
 
         assertThat(seen.voters()).hasSize(3);

@@ -125,7 +125,7 @@ final class SimulatedStore {
                 return new KeyValueOutput.RefusedAt<>(entry == null ? null : entry.version);
             }
             entries.put(key, new Entry(put.value(), version));
-            versionsSeen.computeIfAbsent(key, k -> new ArrayList<>()).add(version);
+            versionsSeen.computeIfAbsent(key, _ -> new ArrayList<>()).add(version);
             return new KeyValueOutput.Written<>(reported(version));
         }
         entries.remove(key);

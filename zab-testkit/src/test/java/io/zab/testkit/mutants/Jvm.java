@@ -54,11 +54,11 @@ final class Jvm implements AutoCloseable {
                 for (String line = in.readLine(); line != null; line = in.readLine()) {
                     lines.put(Optional.of(line));
                 }
-            } catch (IOException killed) {
+            } catch (IOException _) {
                 // The output has ended.
             }
             lines.put(Optional.empty());
-        } catch (InterruptedException closed) {
+        } catch (InterruptedException _) {
             // The caller needs no more lines.
         }
     }
@@ -68,7 +68,7 @@ final class Jvm implements AutoCloseable {
         try {
             process.outputWriter().write(line + "\n");
             process.outputWriter().flush();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return End.EXITED;
         }
         return read(continues, limit);

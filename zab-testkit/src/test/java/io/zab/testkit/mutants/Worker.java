@@ -47,7 +47,7 @@ public final class Worker {
 
     public static void main(String[] args) {
         // A check that hangs must not outlive the tool.
-        var unused = ProcessHandle.current()
+        var _ = ProcessHandle.current()
                 .parent()
                 .orElseThrow()
                 .onExit()
@@ -99,7 +99,7 @@ public final class Worker {
             }
             instrumentation.redefineClasses(mutated.toArray(ClassDefinition[]::new));
             OUT.println("\n" + SWAPPED);
-        } catch (ClassNotFoundException | UnsupportedOperationException e) {
+        } catch (ClassNotFoundException | UnsupportedOperationException _) {
             ORIGINALS.clear(); // The mutant adds or removes a class, a field or a method, such as a lambda.
         }
     }

@@ -144,7 +144,7 @@ class RecordReleasesTest {
                                     assertThat(e.getCause())
                                             .isInstanceOfAny(NotAppliedException.class, OutcomeUnknownException.class);
                                     unknown.addAndGet(e.getCause() instanceof OutcomeUnknownException ? 100 : 0);
-                                } catch (IllegalStateException starting) {
+                                } catch (IllegalStateException _) {
                                     Thread.yield();
                                 }
                             }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class FreePortsTest {
     @Test
     void doesNotRepeatAPortThatItsCallerHasNotBoundYet() {
-        assertThat(IntStream.range(0, 800).mapToObj(i -> FreePorts.ports(1).get(0)))
+        assertThat(IntStream.range(0, 800).mapToObj(_ -> FreePorts.ports(1).get(0)))
                 .doesNotHaveDuplicates();
     }
 
@@ -29,7 +29,7 @@ class FreePortsTest {
     void skipsAPortThatIsInUse() throws IOException {
         try (PortBlock block = PortBlock.claim();
                 ServerSocket used = new ServerSocket(block.take(1).get(0), 1, InetAddress.getLoopbackAddress())) {
-            assertThat(IntStream.range(0, 1_000).mapToObj(i -> block.take(1).get(0)))
+            assertThat(IntStream.range(0, 1_000).mapToObj(_ -> block.take(1).get(0)))
                     .doesNotContain(used.getLocalPort());
         }
     }

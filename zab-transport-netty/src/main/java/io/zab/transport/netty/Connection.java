@@ -100,7 +100,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         ByteBuf out = channel.alloc().directBuffer(HelloCodec.PREFACE_BYTES);
         out.writeInt(HelloCodec.MAGIC).writeShort(HelloCodec.VERSION_MIN).writeShort(versionMax);
         // A write failure is reported through exceptionCaught.
-        var unused = channel.write(out, channel.voidPromise());
+        var _ = channel.write(out, channel.voidPromise());
     }
 
     void send(Wire.Frame frame) {
@@ -112,7 +112,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
                 out.release();
                 throw e;
             }
-            var unused = channel.writeAndFlush(out, channel.voidPromise());
+            var _ = channel.writeAndFlush(out, channel.voidPromise());
         }
     }
 
@@ -121,7 +121,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         if (!closed) {
             closed = true;
             reader.stop();
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 

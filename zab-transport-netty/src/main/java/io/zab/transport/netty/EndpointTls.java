@@ -56,7 +56,7 @@ final class EndpointTls {
     }
 
     void start(LinkListener listener) {
-        Thread.UncaughtExceptionHandler onDeath = (thread, failure) -> listener.failed(failure);
+        Thread.UncaughtExceptionHandler onDeath = (_, failure) -> listener.failed(failure);
         worker.start(onDeath);
         reloader.start(onDeath);
         if (allowPlaintext) {
@@ -90,7 +90,7 @@ final class EndpointTls {
 
     /** Prepares an accepted connection, before it has read anything. */
     void accept(Connection connection) {
-        var unused = attach(connection);
+        var _ = attach(connection);
     }
 
     /**
@@ -108,7 +108,7 @@ final class EndpointTls {
         connections.add(secured);
         connection.setTls(secured);
         connection.channel().pipeline().addFirst(secured);
-        connection.channel().closeFuture().addListener(done -> secured.onClosed());
+        connection.channel().closeFuture().addListener(_ -> secured.onClosed());
         return secured;
     }
 

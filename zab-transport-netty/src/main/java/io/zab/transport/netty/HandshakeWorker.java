@@ -42,7 +42,7 @@ final class HandshakeWorker {
         while (!closed) {
             try {
                 tasks.take().run();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 LOG.trace("The handshake thread was interrupted");
             } catch (RuntimeException | Error e) {
                 // The connection's timeout closes it.

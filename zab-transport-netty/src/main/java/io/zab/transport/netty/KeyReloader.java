@@ -111,7 +111,7 @@ final class KeyReloader {
             try {
                 Thread.sleep(intervalMillis);
                 reload();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 continue; // Only close() ends this thread, not an interrupt that a supplier has left behind.
             } catch (KeyException e) {
                 onFailure(String.valueOf(e.getMessage()));

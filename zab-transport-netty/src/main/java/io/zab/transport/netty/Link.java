@@ -259,7 +259,7 @@ final class Link implements Phase {
     /** Continues writing later. Unlike a plain task, a scheduled one runs only after the loop has polled for I/O. */
     private void awaitTurn() {
         awaitingTurn = true;
-        var unused = loop.schedule(
+        var _ = loop.schedule(
                 () -> {
                     awaitingTurn = false;
                     writable();
@@ -287,7 +287,7 @@ final class Link implements Phase {
             throw e;
         }
         // A write failure is reported through exceptionCaught.
-        var unused = channel.write(out, channel.voidPromise());
+        var _ = channel.write(out, channel.voidPromise());
     }
 
     /** A link with unsent bytes gets a buffer of the right size, so that it holds at most one of the loop's. */
@@ -379,10 +379,10 @@ final class Link implements Phase {
      */
     private void checkAfter(long nanos, Runnable check) {
         long due = System.nanoTime() + nanos;
-        var unused = loop.schedule(
+        var _ = loop.schedule(
                 () -> {
                     if (System.nanoTime() - due > nanos / 2) {
-                        var unusedLater = loop.schedule(check, nanos / 2, TimeUnit.NANOSECONDS);
+                        var _ = loop.schedule(check, nanos / 2, TimeUnit.NANOSECONDS);
                     } else {
                         check.run();
                     }

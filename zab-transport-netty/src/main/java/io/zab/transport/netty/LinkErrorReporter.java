@@ -53,7 +53,7 @@ final class LinkErrorReporter {
         long now = System.nanoTime();
         Subject subject = new Subject(kind, peer);
         boolean first = !rateLimits.containsKey(subject);
-        RateLimit it = rateLimits.computeIfAbsent(subject, any -> new RateLimit());
+        RateLimit it = rateLimits.computeIfAbsent(subject, _ -> new RateLimit());
         if (first || now - it.notifiedNanos >= NOTIFY_AGAIN_NANOS) {
             it.notifiedNanos = now;
             listener.unreachable(peer, reason);

@@ -289,7 +289,7 @@ public final class NettyTransport implements Transport {
         private long ownNameMillis = 30_000;
         private long bindMillis = 60_000;
         private @Nullable Tls tls;
-        private CallerFilter callerFilter = (certificate, hello, source) -> null;
+        private CallerFilter callerFilter = (_, _, _) -> null;
         private boolean allowPlaintext;
         private long reloadMillis = 10_000;
         private long forgetMillis = 600_000;

@@ -99,7 +99,7 @@ final class OutboundHandshake implements Phase {
 
     void start() {
         limitConnecting();
-        var unused = endpoint.lookup(address.host())
+        var _ = endpoint.lookup(address.host())
                 .whenComplete((found, failure) -> endpoint.execute(() -> {
                     if (!ended && failure != null) {
                         unknown(failure);
@@ -130,7 +130,7 @@ final class OutboundHandshake implements Phase {
         connecting = future;
         future.addListener(done -> {
             if (ended) {
-                var unused = future.channel().close();
+                var _ = future.channel().close();
             } else if (done.cause() != null) {
                 onConnectFailure(done.cause(), began);
             } else {
@@ -366,7 +366,7 @@ final class OutboundHandshake implements Phase {
         if (connection != null) {
             connection.close();
         } else if (connecting != null) {
-            var unused = connecting.channel().close();
+            var _ = connecting.channel().close();
         }
     }
 

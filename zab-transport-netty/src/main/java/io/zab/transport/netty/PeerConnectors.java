@@ -47,7 +47,7 @@ final class PeerConnectors {
     }
 
     PeerConnector getOrAdd(PeerId peer) {
-        return connectors.computeIfAbsent(peer, any -> new PeerConnector(endpoint, peer, null, new Backoff(random)));
+        return connectors.computeIfAbsent(peer, _ -> new PeerConnector(endpoint, peer, null, new Backoff(random)));
     }
 
     /** Removes a connector that has nothing left to do, and returns whether it did. */

@@ -162,7 +162,7 @@ final class PortBinder {
         if (!Waiting.uninterruptibly(until, left -> bound.await(left, TimeUnit.NANOSECONDS))) {
             bound.addListener(late -> {
                 if (late.isSuccess()) {
-                    var unused = bound.getNow().close();
+                    var _ = bound.getNow().close();
                 }
             });
             throw new StartException("Peer " + self + " cannot listen on port " + bind.getPort() + " of "
@@ -251,7 +251,7 @@ final class PortBinder {
     private static boolean isLocal(InetAddress ip) {
         try {
             return ip.isAnyLocalAddress() || ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null;
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             return false;
         }
     }

@@ -78,8 +78,7 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
                 connection.setTls(null);
                 context.pipeline().remove(this).fireChannelRead(in.retain());
             } else {
-                var unused =
-                        context.writeAndFlush(context.alloc().directBuffer().writeBytes(ALERT));
+                var _ = context.writeAndFlush(context.alloc().directBuffer().writeBytes(ALERT));
                 fail(first == PLAINTEXT_FIRST_BYTE ? TlsFailures.PLAINTEXT_CLIENT : "it sent bytes that are not TLS");
             }
         } finally {

@@ -40,7 +40,7 @@ final class TlsHandler extends SslHandler {
     public void handlerAdded(ChannelHandlerContext context) throws Exception {
         TlsBuffers buffers = new TlsBuffers(context.alloc());
         context.channel().config().setAllocator(buffers);
-        setCumulator((allocator, earlier, in) -> buffers.cumulate(in));
+        setCumulator((_, _, in) -> buffers.cumulate(in));
         super.handlerAdded(context);
         handshakeFuture().addListener(done -> {
             // A TLS failure is handled later, after the superclass has sent its alert.
@@ -108,7 +108,7 @@ final class TlsHandler extends SslHandler {
                 super.close(context, context.newPromise());
             }
         } finally {
-            var unused = context.close(promise);
+            var _ = context.close(promise);
         }
     }
 }

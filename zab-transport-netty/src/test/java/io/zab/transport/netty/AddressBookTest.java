@@ -121,8 +121,7 @@ class AddressBookTest {
         // Each check of the book runs before the next of these timers.
         for (int i = 0; i < 20; i++) {
             CountDownLatch due = new CountDownLatch(1);
-            var unused =
-                    ((NettyEndpoint) one.endpoint()).schedule(due::countDown, forgetMillis / 10, TimeUnit.MILLISECONDS);
+            var _ = ((NettyEndpoint) one.endpoint()).schedule(due::countDown, forgetMillis / 10, TimeUnit.MILLISECONDS);
             assertThat(due.await(20, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(connectors(one)).containsExactly(2);
@@ -231,7 +230,7 @@ class AddressBookTest {
         assertThat(addresses.learn(second)).isFalse();
         assertThat(addresses.learn(learned)).isTrue();
 
-        assertThat(IntStream.range(0, 4).mapToObj(i -> addresses.next()))
+        assertThat(IntStream.range(0, 4).mapToObj(_ -> addresses.next()))
                 .containsExactly(
                         new PeerAddresses.Attempt(learned, 0),
                         new PeerAddresses.Attempt(second, 0),

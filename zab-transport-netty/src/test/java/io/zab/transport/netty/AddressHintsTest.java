@@ -154,7 +154,7 @@ class AddressHintsTest {
                 stranger.hello(foreign, 1);
                 assertThat(stranger.read().getRefusal().getWhy()).contains("belongs to cluster \"other\"");
             }
-            boolean linked = onLoop(two, endpoint -> two.linked(3));
+            boolean linked = onLoop(two, _ -> two.linked(3));
             assertThat(linked).isFalse();
             assertThat(two.all(LinkEvent.Unreachable.class))
                     .noneMatch(event -> String.valueOf(event.why()).contains("\"other\""));
@@ -245,7 +245,7 @@ class AddressHintsTest {
         try (NettyTransport transport = resolving("three").build();
                 moved) {
             moved.setSoTimeout(20_000);
-            var unused = transport.open(() -> listing(2, 1, 2, 3), where, refusals);
+            var _ = transport.open(() -> listing(2, 1, 2, 3), where, refusals);
             try (RawPeer one = new RawPeer(second).link(listing(1, 1, 2, 3), 1)) {
                 one.send(AddressCodec.encodeHints(List.of(at(3, third))));
                 moved.accept().close();

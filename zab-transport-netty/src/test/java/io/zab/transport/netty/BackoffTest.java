@@ -11,7 +11,7 @@ class BackoffTest {
 
     @Test
     void failedAttemptsBeforeALinkDoNotDelayTheRedialAfterIt() {
-        IntStream.range(0, 10).forEach(attempt -> backoff.next());
+        IntStream.range(0, 10).forEach(_ -> backoff.next());
         assertThat(backoff.next()).isGreaterThan(300);
         backoff.onLinkDown(false);
         assertThat(backoff.next()).isLessThan(60);
@@ -19,7 +19,7 @@ class BackoffTest {
 
     @Test
     void linksThatKeepBreakingAreRedialledMoreSlowlyUntilOneIsStable() {
-        IntStream.range(0, 10).forEach(link -> backoff.onLinkDown(false));
+        IntStream.range(0, 10).forEach(_ -> backoff.onLinkDown(false));
         assertThat(backoff.next()).isBetween(375L, 625L);
         backoff.onLinkDown(true);
         assertThat(backoff.next()).isLessThan(30);

@@ -52,7 +52,7 @@ class ClosingTest {
             var addresses = FreePorts.addresses(3);
             PeerAddress own = addresses.get(PeerId.of(1));
             NettyTransport transport = NettyTransport.builder().epoll(epoll).build();
-            var unused = new TestPeer(transport, HandshakeTest.hello(1), addresses);
+            var _ = new TestPeer(transport, HandshakeTest.hello(1), addresses);
             closeUnderConnections(transport, new InetSocketAddress(own.host(), own.port()));
         }
     }
@@ -61,7 +61,7 @@ class ClosingTest {
     void connectionsThatArriveWhileTheClientPortClosesLogNoStackTrace() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            FramePort port = new FramePort(any, null, 100, (socket, frame) -> null);
+            FramePort port = new FramePort(any, null, 100, (_, _) -> null);
             closeUnderConnections(port, port.address());
         }
     }
@@ -89,7 +89,7 @@ class ClosingTest {
             socket.setSoLinger(reset, 0);
             socket.connect(address, 5_000);
             return true;
-        } catch (IOException refused) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -43,7 +43,7 @@ class ConnectionRefusedTest {
         Refusals refusals = new Refusals();
         try (ServerSocket server = new ServerSocket(silent.port(), 50, InetAddress.getByName(silent.host()));
                 NettyTransport transport = NettyTransport.builder().epoll(epoll).build();
-                Endpoint unused = transport.open(() -> hello(1), addresses, refusals)) {
+                Endpoint _ = transport.open(() -> hello(1), addresses, refusals)) {
             server.setSoTimeout(60_000);
             server.accept().close();
 

@@ -52,7 +52,7 @@ class EmptyNodeTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

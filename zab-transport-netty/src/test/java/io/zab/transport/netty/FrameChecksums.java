@@ -36,7 +36,7 @@ public final class FrameChecksums {
                             .build()
                             .toByteArray();
                 }
-            } catch (InvalidProtocolBufferException e) {
+            } catch (InvalidProtocolBufferException _) {
                 // The reader must reject this frame.
             }
             out.writeBytes(ByteBuffer.allocate(HEADER_BYTES)

@@ -220,7 +220,7 @@ class HostileFramesTest {
             byte[] bytes = join(frame(cut), new byte[random.nextInt(300)]);
             try {
                 Wiring.messages(bytes, bytes.length, bytes.length);
-            } catch (MalformedFrameException e) {
+            } catch (MalformedFrameException _) {
                 refused++;
             }
         }

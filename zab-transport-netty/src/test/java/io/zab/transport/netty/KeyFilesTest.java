@@ -267,7 +267,7 @@ class KeyFilesTest {
                 pem(TestKey.pem(List.of(indirect.certificate())), indirect.keyPem()),
                 "\"CN=intermediate\", which is not in the trust file",
                 "add the missing intermediate");
-        assertFails(KEY.writePem(directory, AUTHORITY).withIdentity((any, claimed) -> false), "withIdentity");
+        assertFails(KEY.writePem(directory, AUTHORITY).withIdentity((_, _) -> false), "withIdentity");
     }
 
     @Test

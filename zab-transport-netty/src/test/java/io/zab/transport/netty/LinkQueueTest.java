@@ -143,7 +143,7 @@ class LinkQueueTest {
             @Override
             public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
                 written.addAndGet(((ByteBuf) message).readableBytes());
-                var unused = context.write(message, promise);
+                var _ = context.write(message, promise);
             }
         });
 
@@ -169,7 +169,7 @@ class LinkQueueTest {
                     link.send(SampleMessages.records(2, PAYLOAD_BYTES_MAX + (PAYLOAD_BYTES_MAX >> 1)));
                     try {
                         link.writable();
-                    } catch (OutOfMemoryError e) {
+                    } catch (OutOfMemoryError _) {
                         received.add(Wire.Frame.BodyCase.BODY_NOT_SET);
                     }
                     link.send(SampleMessages.ordinary(3));
@@ -190,7 +190,7 @@ class LinkQueueTest {
                     link.send(SampleMessages.ordinary(1));
                     try {
                         link.writable();
-                    } catch (OutOfMemoryError e) {
+                    } catch (OutOfMemoryError _) {
                         // Allocating the goodbye frame failed too.
                     }
                     return channel.isOpen();

@@ -28,7 +28,7 @@ class LoopFailureTest {
     void errorInATimerIsReported() throws Exception {
         Error error = new OutOfMemoryError("expected by the test");
         try (NettyTransport transport = NettyTransport.builder().build()) {
-            var unused = open(transport)
+            var _ = open(transport)
                     .schedule(
                             () -> {
                                 throw error;
@@ -44,7 +44,7 @@ class LoopFailureTest {
     void endOfTheEventLoopIsReported() throws Exception {
         try (NettyTransport transport = NettyTransport.builder().build()) {
             open(transport).execute(() -> {
-                var unused = ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 1, SECONDS);
+                var _ = ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 1, SECONDS);
             });
 
             assertThat(failure.get(60, SECONDS)).hasMessageContaining("network thread");

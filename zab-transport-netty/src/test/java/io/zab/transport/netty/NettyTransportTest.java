@@ -71,7 +71,7 @@ class NettyTransportTest {
                     .retain()
                     .execute(() ->
                             busy.completeOnTimeout(true, 3, TimeUnit.SECONDS).join());
-            try (TestPeer unused = new TestPeer(transport, hello(2), addresses)) {
+            try (var _ = new TestPeer(transport, hello(2), addresses)) {
                 assertThat(busy).isDone();
             } finally {
                 transport.loops().release(System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
@@ -97,7 +97,7 @@ class NettyTransportTest {
         SortedMap<PeerId, PeerAddress> named = new TreeMap<>(addresses);
         int port = addresses.get(PeerId.of(2)).port();
         named.put(PeerId.of(2), new PeerAddress(PeerId.of(2), "two.outside", port));
-        NameLookup.Names outside = host -> new InetAddress[] {InetAddress.getLoopbackAddress()};
+        NameLookup.Names outside = _ -> new InetAddress[] {InetAddress.getLoopbackAddress()};
         NettyTransport inner = NettyTransport.builder()
                 .bindHost("127.0.0.1")
                 .bindPort(port)
@@ -179,7 +179,7 @@ class NettyTransportTest {
     void retriesALookupThatThrowsAnError() {
         AtomicBoolean broken = new AtomicBoolean(true);
         NettyTransport transport = NettyTransport.builder()
-                .names(host -> {
+                .names(_ -> {
                     if (broken.get()) {
                         throw new OutOfMemoryError("thrown by a test");
                     }
@@ -205,7 +205,7 @@ class NettyTransportTest {
         NettyTransport transport = NettyTransport.builder()
                 .ownNameMillis(100)
                 .names(host -> {
-                    var unused = Waiting.uninterruptibly(
+                    var _ = Waiting.uninterruptibly(
                             System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
                             left -> never.await(left, TimeUnit.NANOSECONDS));
                     throw new UnknownHostException(host);
@@ -277,7 +277,7 @@ class NettyTransportTest {
         NettyTransport transport = NettyTransport.builder()
                 .handshakeMillis(200)
                 .names(host -> {
-                    var unused = Waiting.uninterruptibly(
+                    var _ = Waiting.uninterruptibly(
                             System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
                             left -> never.await(left, TimeUnit.NANOSECONDS));
                     throw new UnknownHostException(host);

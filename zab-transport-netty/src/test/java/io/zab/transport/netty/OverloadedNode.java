@@ -94,7 +94,7 @@ final class OverloadedNode implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        return out -> {};
+        return _ -> {};
     }
 
     @Override

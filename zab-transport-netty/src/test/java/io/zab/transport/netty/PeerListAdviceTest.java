@@ -35,7 +35,7 @@ class PeerListAdviceTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -35,7 +35,7 @@ class PortBinderTest {
     };
 
     /** Resolves to an address that is reserved for documentation. Nothing connects to it. */
-    private static final NameLookup.Names FOREIGN = host -> InetAddress.getAllByName("192.0.2.1");
+    private static final NameLookup.Names FOREIGN = _ -> InetAddress.getAllByName("192.0.2.1");
 
     @RegisterExtension
     final TlsPeers peers = new TlsPeers();

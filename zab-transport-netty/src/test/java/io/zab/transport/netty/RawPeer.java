@@ -103,7 +103,7 @@ final class RawPeer implements AutoCloseable {
             while (in.read() >= 0) {
                 count++;
             }
-        } catch (java.net.SocketException reset) {
+        } catch (java.net.SocketException _) {
             return count;
         }
         return count;

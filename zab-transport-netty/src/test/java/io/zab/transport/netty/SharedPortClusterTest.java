@@ -124,7 +124,7 @@ class SharedPortClusterTest {
         }
 
         void open(String group) {
-            open(group, builder -> {});
+            open(group, _ -> {});
         }
 
         void open(String group, Consumer<ZabNodeBuilder> settings) {
@@ -198,7 +198,7 @@ class SharedPortClusterTest {
                 "a write to " + group,
                 () -> node(id, group)
                         .propose(command.getBytes(StandardCharsets.UTF_8), DEADLINE)
-                        .handle((applied, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .join());
     }
 

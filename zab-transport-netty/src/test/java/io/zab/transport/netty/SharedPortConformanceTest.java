@@ -68,7 +68,7 @@ class SharedPortConformanceTest {
                             own.payloadBytesMax(),
                             own.heartbeat(),
                             own.followerTimeout());
-                    var unused = new TestPeer(transport, neighbour, new TreeMap<>(Map.of(own.peer(), address)));
+                    var _ = new TestPeer(transport, neighbour, new TreeMap<>(Map.of(own.peer(), address)));
                 }
             }
             return transport.open(hello, addresses, listener, level);
@@ -92,7 +92,7 @@ class SharedPortConformanceTest {
 
         @Override
         protected Transport transport(int id) {
-            return processes.computeIfAbsent(id, absent -> crowded(id, NettyTransport.builder()));
+            return processes.computeIfAbsent(id, _ -> crowded(id, NettyTransport.builder()));
         }
     }
 
@@ -102,7 +102,7 @@ class SharedPortConformanceTest {
 
         @Override
         protected Transport transport(int id) {
-            return processes.computeIfAbsent(id, absent -> crowded(id, NettyTransport.builder()));
+            return processes.computeIfAbsent(id, _ -> crowded(id, NettyTransport.builder()));
         }
     }
 
@@ -116,7 +116,7 @@ class SharedPortConformanceTest {
 
         @Override
         protected Transport transport(int id) {
-            return processes.computeIfAbsent(id, absent -> crowded(id, secured(directory.resolve(id + ".key"))));
+            return processes.computeIfAbsent(id, _ -> crowded(id, secured(directory.resolve(id + ".key"))));
         }
     }
 
@@ -130,7 +130,7 @@ class SharedPortConformanceTest {
 
         @Override
         protected Transport transport(int id) {
-            return processes.computeIfAbsent(id, absent -> crowded(id, secured(directory.resolve(id + ".key"))));
+            return processes.computeIfAbsent(id, _ -> crowded(id, secured(directory.resolve(id + ".key"))));
         }
     }
 }

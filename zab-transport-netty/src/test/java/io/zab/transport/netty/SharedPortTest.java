@@ -77,7 +77,7 @@ class SharedPortTest {
     }
 
     private Tls anyName(TestKey key, String folder, TestAuthority... trusted) {
-        return key.writePem(directory.resolve(folder), trusted).withIdentity((certificate, hello) -> true);
+        return key.writePem(directory.resolve(folder), trusted).withIdentity((_, _) -> true);
     }
 
     private NettyTransport.Builder secured(int id) {
@@ -231,7 +231,7 @@ class SharedPortTest {
     void aMistypedNameReachesTheIdentityCheckUnchangedAndRevealsNoOpenCluster() {
         List<String> checked = new CopyOnWriteArrayList<>();
         open(
-                shared(secured(1).callerFilter((certificate, hello, source) -> {
+                shared(secured(1).callerFilter((_, hello, _) -> {
                     checked.add(hello.cluster());
                     return null;
                 })),
@@ -255,7 +255,7 @@ class SharedPortTest {
             TestPeer first = open(one, 1, "first");
             TestPeer second = open(one, 1, "second");
             first.close();
-            try (RawPeer caller = new RawPeer(peers.address(1)).link(hello(2, "second", 1), 1)) {
+            try (var _ = new RawPeer(peers.address(1)).link(hello(2, "second", 1), 1)) {
                 second.link(2);
                 second.close();
             }
@@ -457,9 +457,7 @@ class SharedPortTest {
     @Test
     void theCallerFilterSeesTheClusterThatTheCallerNames() {
         List<TestPeer> listening = openGroups(
-                shared(secured(1)
-                        .callerFilter(
-                                (certificate, hello, source) -> hello.cluster().equals("c0") ? null : "not this one")),
+                shared(secured(1).callerFilter((_, hello, _) -> hello.cluster().equals("c0") ? null : "not this one")),
                 1);
         List<TestPeer> callers = openGroups(shared(secured(2)), 2);
 
@@ -503,7 +501,7 @@ class SharedPortTest {
     void aNodeDoesNotAcceptACertificateThatOnlyAnOlderSuppliedContextTrusts() {
         TestKey own = NEW.peer(1);
         AtomicReference<SSLContext> context = new AtomicReference<>(own.context(OLD, NEW));
-        Tls supplied = Tls.context(context::get).withIdentity((certificate, hello) -> true);
+        Tls supplied = Tls.context(context::get).withIdentity((_, _) -> true);
         NettyTransport one = shared(TlsPeers.builder(supplied).reloadMillis(600_000));
         openGroups(one, 1);
         context.set(own.context(NEW));

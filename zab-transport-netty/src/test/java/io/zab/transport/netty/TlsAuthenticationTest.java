@@ -106,7 +106,7 @@ class TlsAuthenticationTest {
                         "but has no URI name"),
                 impostor(
                         "control characters in a long subject",
-                        id -> AUTHORITY.request("CN=a\u001b[2J\u2028" + "b ".repeat(500)),
+                        _ -> AUTHORITY.request("CN=a\u001b[2J\u2028" + "b ".repeat(500)),
                         "\"CN=a\\?\\[2J\\?[b ]{1,160}\\.\\.\\.\""));
     }
 
@@ -199,7 +199,7 @@ class TlsAuthenticationTest {
 
         // This peer accepts every certificate, so it answers the hello of peer 2.
         peers.open(
-                3, AUTHORITY.peer(3).writePem(directory.resolve("3"), AUTHORITY).withIdentity((any, claimed) -> true));
+                3, AUTHORITY.peer(3).writePem(directory.resolve("3"), AUTHORITY).withIdentity((_, _) -> true));
         TlsPeers.reported(two, 3, "Tls.withIdentity(...) rejected the certificate \"CN=node-3\" as peer 3");
         assertLinkSurvived();
     }
@@ -209,7 +209,7 @@ class TlsAuthenticationTest {
         Tls failing = AUTHORITY
                 .peer(2)
                 .writePem(directory.resolve("2"), AUTHORITY)
-                .withIdentity((any, claimed) -> {
+                .withIdentity((_, claimed) -> {
                     if (claimed.peer().value() == 1) {
                         throw new IllegalStateException("no directory");
                     }
@@ -230,7 +230,7 @@ class TlsAuthenticationTest {
             answer = client.read();
         } catch (SocketTimeoutException e) {
             throw e;
-        } catch (IOException refused) {
+        } catch (IOException _) {
             return;
         }
         assertThat(answer.getRefusal().getWhy()).isEqualTo(TlsFailures.IDENTITY_REFUSAL);
@@ -253,7 +253,7 @@ class TlsAuthenticationTest {
             try (Socket accepted = server.accept()) {
                 accepted.setSoTimeout(20_000);
                 assertThat(accepted.getInputStream().read()).isEqualTo(-1);
-            } catch (SSLException | SocketException refused) {
+            } catch (SSLException | SocketException _) {
                 // The dialler sent an alert or reset the connection.
             }
             for (LinkEvent.Unreachable event : two.all(LinkEvent.Unreachable.class)) {

@@ -110,7 +110,7 @@ class TlsClusterTest {
                         ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
                 nodes.get(number % 3).propose(payload, DEADLINE).join();
                 acknowledged.add(number);
-            } catch (CompletionException e) {
+            } catch (CompletionException _) {
                 // A write that a change of leader interrupts has an unknown outcome.
             }
         }
@@ -147,7 +147,7 @@ class TlsClusterTest {
         for (int id : IDS) {
             String reloaded = "Peer " + id + ": reloaded";
             int before = peers.logged(reloaded).size();
-            var unused = change.apply(id);
+            var _ = change.apply(id);
             TlsPeers.await("a reload", () -> peers.logged(reloaded).size() > before);
             awaitProgress();
         }
@@ -230,7 +230,7 @@ class TlsClusterTest {
                 socket.setSoLinger(true, 0);
                 try {
                     socket.getOutputStream().write(openings.get(i % openings.size()));
-                } catch (SocketException evicted) {
+                } catch (SocketException _) {
                     socket.close();
                 }
                 if (open.size() > 100) {

@@ -71,7 +71,7 @@ class TlsConformanceTest {
 
         @Override
         Tls tls(int id, Path own) {
-            return written.computeIfAbsent(id, any -> key(id).writePkcs12(own, AUTHORITY));
+            return written.computeIfAbsent(id, _ -> key(id).writePkcs12(own, AUTHORITY));
         }
     }
 

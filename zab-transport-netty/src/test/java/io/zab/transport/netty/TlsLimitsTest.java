@@ -113,7 +113,7 @@ class TlsLimitsTest {
 
         client.preface(1, 1).send(ByteBuffer.allocate(8).putInt(64 << 10).array());
         // The write fails if the peer closes the connection first.
-        var unused = catchThrowable(() -> client.send(new byte[(64 << 10) - 1]));
+        var _ = catchThrowable(() -> client.send(new byte[(64 << 10) - 1]));
 
         TlsPeers.reported(two, 0, "it sent more than 65536 bytes before it was authenticated");
     }

@@ -139,7 +139,7 @@ class TlsLinkTest {
 
     @Test
     void injectedPlaintextBreaksTheLinkAndIsNotQuoted() throws IOException {
-        wire.change = record -> MARKER.getBytes(StandardCharsets.US_ASCII);
+        wire.change = _ -> MARKER.getBytes(StandardCharsets.US_ASCII);
 
         one.send(new byte[1]);
 

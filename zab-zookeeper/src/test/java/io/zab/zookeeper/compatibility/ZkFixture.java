@@ -44,7 +44,7 @@ final class ZkFixture implements AutoCloseable {
 
     /** Starts the node, which imports {@code tree} if that file exists. */
     ZkFixture(Path data, Path tree, Duration reapInterval) throws Exception {
-        cluster = TestCluster.start(1, (id, builder) -> {
+        cluster = TestCluster.start(1, (_, builder) -> {
             ZkServerBuilder settings = ZkServer.builder()
                     .bind("127.0.0.1", 0)
                     .reapInterval(reapInterval)
@@ -66,7 +66,7 @@ final class ZkFixture implements AutoCloseable {
 
     ZooKeeper connect(int timeoutMillis, long session, byte[] password) throws IOException {
         String address = "127.0.0.1:" + cluster.get(1).address().orElseThrow().getPort();
-        ZooKeeper client = new ZooKeeper(address, timeoutMillis, event -> {}, session, password);
+        ZooKeeper client = new ZooKeeper(address, timeoutMillis, _ -> {}, session, password);
         clients.add(client);
         return client;
     }

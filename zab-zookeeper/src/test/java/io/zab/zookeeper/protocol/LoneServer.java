@@ -56,7 +56,7 @@ final class LoneServer implements Host {
         frontend = new Frontend(
                 this,
                 new ServerSettings(1, TIMING, 0, treeBytesMax, 256 << 20, 0, 10_000, CREDENTIALS, Set.of()),
-                word -> null);
+                _ -> null);
         frontend.leader().onLeading(epoch());
         frontend.tick();
     }

@@ -165,7 +165,7 @@ final class RawClients implements Closeable {
     private static byte @Nullable [] readFrame(Link link) throws IOException {
         try {
             return link.in().readNBytes(link.in().readInt());
-        } catch (EOFException | SocketException e) {
+        } catch (EOFException | SocketException _) {
             return null;
         }
     }

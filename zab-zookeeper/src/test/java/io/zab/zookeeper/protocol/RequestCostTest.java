@@ -64,7 +64,7 @@ class RequestCostTest {
         client.succeed(Call.of(OpCode.addWatch, new AddWatchRequest("/a", 0)));
         client.frames.clear();
 
-        long allocated = cost(multi(200, n -> Call.of(OpCode.setData, new SetDataRequest("/a", null, -1))));
+        long allocated = cost(multi(200, _ -> Call.of(OpCode.setData, new SetDataRequest("/a", null, -1))));
 
         assertThat(client.frames).hasSize(200 + 1);
         assertThat(allocated).isLessThan(8 * MIB);
@@ -101,7 +101,7 @@ class RequestCostTest {
         client.succeed(create("/a", new byte[1_000_000], OPEN, 0));
 
         long allocated = cost(Call.multi(
-                OpCode.multiRead, list(20_000, n -> Call.of(OpCode.getData, new GetDataRequest("/a", false)))));
+                OpCode.multiRead, list(20_000, _ -> Call.of(OpCode.getData, new GetDataRequest("/a", false)))));
 
         assertThat(client.frames.get(client.frames.size() - 1).getInt(12))
                 .isEqualTo(ErrorCode.MARSHALLING_ERROR.code());

@@ -65,7 +65,7 @@ final class Transcriber {
     }
 
     int session(long id) {
-        return sessions.computeIfAbsent(id, any -> sessions.size());
+        return sessions.computeIfAbsent(id, _ -> sessions.size());
     }
 
     /** Numbers a successful write. To be called before its events are described. */

@@ -26,7 +26,7 @@ final class Frames {
     }
 
     static byte[] ping() {
-        return request(PING_XID, OpCode.PING, out -> {});
+        return request(PING_XID, OpCode.PING, _ -> {});
     }
 
     static Consumer<JuteWriter> createEphemeral(String path, byte[] data) {

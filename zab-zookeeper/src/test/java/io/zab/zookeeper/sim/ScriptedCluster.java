@@ -71,7 +71,7 @@ final class ScriptedCluster {
 
         private Node(int id) {
             this.id = id;
-            this.frontend = new Frontend(this, ZkRun.settings(id, TIMING), word -> null);
+            this.frontend = new Frontend(this, ZkRun.settings(id, TIMING), _ -> null);
         }
 
         void setConnected(boolean connected) {
@@ -156,7 +156,7 @@ final class ScriptedCluster {
         @Override
         public boolean tryWrite(byte[] command, Consumer<Outcome> failed) {
             if (!diskLow) {
-                control(command, outcome -> {});
+                control(command, _ -> {});
             }
             return !diskLow;
         }

@@ -192,9 +192,9 @@ final class SimClient {
         connections++;
         note("is connected");
         if (!watches.isEmpty()) {
-            request(OpCode.SET_WATCHES, this::writeWatches, (zxid, error, body) -> {});
+            request(OpCode.SET_WATCHES, this::writeWatches, (_, _, _) -> {});
         }
-        request(OpCode.CREATE, Frames.createEphemeral(path, nextData()), (zxid, error, body) -> {});
+        request(OpCode.CREATE, Frames.createEphemeral(path, nextData()), (_, _, _) -> {});
         onTimer();
     }
 
@@ -264,7 +264,7 @@ final class SimClient {
     private void write() {
         byte[] data = nextData();
         written = data;
-        request(OpCode.SET_DATA, out -> out.writeString(path).writeBuffer(data).writeInt(-1), (zxid, error, body) -> {
+        request(OpCode.SET_DATA, out -> out.writeString(path).writeBuffer(data).writeInt(-1), (zxid, error, _) -> {
             ZNode node = run.log.treeAt(zxid).find(path);
             run.check(
                     error == ErrorCode.OK.code() && Arrays.equals(node.data(), data),
@@ -278,7 +278,7 @@ final class SimClient {
 
     private void readOwnNode() {
         byte[] expected = written;
-        request(OpCode.GET_DATA, out -> out.writeString(path).writeBoolean(false), (zxid, error, body) -> {
+        request(OpCode.GET_DATA, out -> out.writeString(path).writeBoolean(false), (_, error, body) -> {
             if (expected != null) {
                 run.check(
                         error == ErrorCode.OK.code() && Arrays.equals(body.readBuffer(), expected),
@@ -291,7 +291,7 @@ final class SimClient {
     }
 
     private void watch(int opCode, String watched) {
-        request(opCode, out -> out.writeString(watched).writeBoolean(true), (zxid, error, body) -> {
+        request(opCode, out -> out.writeString(watched).writeBoolean(true), (zxid, error, _) -> {
             if (error == ErrorCode.OK.code()) {
                 watches.put(watched, lastChange(run.log.treeAt(zxid), watched));
             }
@@ -300,7 +300,7 @@ final class SimClient {
 
     private void sync() {
         long applied = run.log.state().zxid();
-        request(OpCode.SYNC, out -> out.writeString(ROOT), (zxid, error, body) -> {
+        request(OpCode.SYNC, out -> out.writeString(ROOT), (zxid, _, _) -> {
             run.check(zxid >= applied, "SyncIsLinearizable", "%s synced to %x instead of %x", this, zxid, applied);
             run.count(Activity.SYNCS);
         });
@@ -319,7 +319,7 @@ final class SimClient {
             end();
         } else if (choice == 4 && connected) {
             closing = true;
-            request(OpCode.CLOSE_SESSION, out -> {}, (zxid, error, body) -> end());
+            request(OpCode.CLOSE_SESSION, _ -> {}, (_, _, _) -> end());
         } else if (choice > 4) {
             act();
             disconnect();

@@ -155,7 +155,7 @@ final class SimNode implements ProcessClient, Host {
     public void start(ProcessHost started) {
         host = started;
         settings = ZkRun.settings(id(), run.timing());
-        frontend = new Frontend(this, settings, word -> null);
+        frontend = new Frontend(this, settings, _ -> null);
         onLoop(settings.timing().tick(), this::tick);
         run.onStart(this);
     }
@@ -230,7 +230,7 @@ final class SimNode implements ProcessClient, Host {
         if (run.oneIn(30)) {
             return false;
         }
-        host.propose(command, Long.MAX_VALUE, () -> {}, outcome -> post(() -> failed.accept(Outcome.UNKNOWN)));
+        host.propose(command, Long.MAX_VALUE, () -> {}, _ -> post(() -> failed.accept(Outcome.UNKNOWN)));
         return true;
     }
 
@@ -240,11 +240,11 @@ final class SimNode implements ProcessClient, Host {
                 command,
                 Long.MAX_VALUE,
                 () -> post(() -> done.accept(Outcome.APPLIED)),
-                outcome -> post(() -> done.accept(Outcome.UNKNOWN)));
+                _ -> post(() -> done.accept(Outcome.UNKNOWN)));
     }
 
     @Override
     public void readBarrier(long deadlineNanos, Consumer<Boolean> done) {
-        host.read(deadlineNanos, () -> post(() -> done.accept(true)), cause -> post(() -> done.accept(false)));
+        host.read(deadlineNanos, () -> post(() -> done.accept(true)), _ -> post(() -> done.accept(false)));
     }
 }

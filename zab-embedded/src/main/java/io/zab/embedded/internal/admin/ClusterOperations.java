@@ -70,7 +70,7 @@ public final class ClusterOperations {
             return CompletableFuture.completedFuture(node.admin().members());
         }
         return node.readBarrier(timeout.compareTo(CATCH_UP_MAX) < 0 ? timeout : CATCH_UP_MAX)
-                .handle((reached, failure) -> node.admin().members());
+                .handle((_, _) -> node.admin().members());
     }
 
     private static Changed changed(VoterChange change, Members before, Members after) {
@@ -91,7 +91,7 @@ public final class ClusterOperations {
                 return CompletableFuture.failedFuture(new NotLeadingException(status));
             }
             return (target == null ? node.transferLeadership() : node.transferLeadership(target))
-                    .thenApply(done -> Optional.ofNullable(
+                    .thenApply(_ -> Optional.ofNullable(
                             target != null ? target : node.status().leader()))
                     .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(

@@ -58,7 +58,7 @@ record BackupFolder(Path path, boolean shared) {
             return new String(Files.readAllBytes(path.resolve(PEERS)), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             return List.of();
         }
     }
@@ -83,7 +83,7 @@ record BackupFolder(Path path, boolean shared) {
     static List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.sorted().toList();
-        } catch (NoSuchFileException | NotDirectoryException absent) {
+        } catch (NoSuchFileException | NotDirectoryException _) {
             return List.of();
         }
     }
@@ -133,7 +133,7 @@ record BackupFolder(Path path, boolean shared) {
                     ? Stream.of(
                             new Backup(file, Long.parseLong(name.group(1)), TIME.parse(name.group(2), Instant::from)))
                     : Stream.empty();
-        } catch (DateTimeParseException foreign) {
+        } catch (DateTimeParseException _) {
             return Stream.empty();
         }
     }

@@ -25,7 +25,7 @@ public record BackupPlan(Path directory, Duration interval, int keep) {
     private static Path real(Path path) {
         try {
             return path.toRealPath();
-        } catch (IOException missing) {
+        } catch (IOException _) {
             Path parent = path.getParent();
             return parent == null
                     ? path

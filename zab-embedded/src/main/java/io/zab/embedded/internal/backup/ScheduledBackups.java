@@ -96,7 +96,7 @@ public final class ScheduledBackups implements AutoCloseable {
                 }
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -168,7 +168,7 @@ public final class ScheduledBackups implements AutoCloseable {
         thread.interrupt();
         try {
             thread.join(1_000);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

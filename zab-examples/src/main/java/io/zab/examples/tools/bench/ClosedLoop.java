@@ -49,7 +49,7 @@ final class ClosedLoop {
         while (!stopped) {
             permits.acquireUninterruptibly();
             long begun = System.nanoTime();
-            var unused = cluster.propose(payload).whenComplete((applied, thrown) -> ended(begun, thrown == null));
+            var _ = cluster.propose(payload).whenComplete((_, thrown) -> ended(begun, thrown == null));
         }
     }
 

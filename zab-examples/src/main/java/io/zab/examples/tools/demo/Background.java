@@ -23,7 +23,7 @@ final class Background {
                         do {
                             step.run();
                         } while (!stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS));
-                    } catch (InterruptedException e) {
+                    } catch (InterruptedException _) {
                         Thread.currentThread().interrupt();
                     }
                 },

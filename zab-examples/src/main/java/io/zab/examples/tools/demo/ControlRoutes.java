@@ -47,7 +47,7 @@ final class ControlRoutes implements Routes {
         String action = control.group(2);
         try {
             return controls.begin(node, action)
-                    .handle((done, thrown) -> thrown == null
+                    .handle((_, thrown) -> thrown == null
                             ? Response.json(200, Json.object("node", node, "action", action))
                             : thrown.getCause() instanceof IllegalStateException refusal
                                     ? Response.error(409, String.valueOf(refusal.getMessage()))

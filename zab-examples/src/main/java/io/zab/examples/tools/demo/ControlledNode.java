@@ -134,7 +134,7 @@ final class ControlledNode {
                 members = MemberReport.parse(listed.body());
             }
             return report;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return null;
         }
     }
@@ -222,7 +222,7 @@ final class ControlledNode {
     private void shutDown() throws InterruptedException {
         try {
             process.close();
-        } catch (DemoFailed tooSlow) {
+        } catch (DemoFailed _) {
             process.kill();
         }
     }
@@ -247,7 +247,7 @@ final class ControlledNode {
         process.kill();
         try {
             last.get(LAST_ACTION_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             // The request that began the action reports its failure.
         } finally {
             process.kill();

@@ -72,7 +72,7 @@ public final class Demo {
         NodeClient client = new NodeClient();
         DemoCluster cluster = DemoCluster.prepare(nodes, directory, client, tls);
         Demo demo = new Demo(out, client, cluster, seconds, kills, restarts);
-        try (StopWithProgram unused = new StopWithProgram(cluster, directory)) {
+        try (var _ = new StopWithProgram(cluster, directory)) {
             return demo.run();
         } catch (DemoFailed e) {
             // Ctrl-C also stops the nodes. Wait, so that the JVM exits before this is reported as a failure.
@@ -207,7 +207,7 @@ public final class Demo {
                 .filter(step -> step.peer() != null
                         && step.peer() == victim.id()
                         && step.at().isAfter(since))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
         return sync.map(step -> ", synchronised by the leader, node " + leader.id() + ": " + step.detail())
                 .orElse("");
     }

@@ -76,7 +76,7 @@ final class DemoCluster {
         try {
             NodeClient.Answer answer = client.get(node.http(), "/status", ASK);
             return answer.status() == 200 ? Optional.of(NodeView.of(answer.json())) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

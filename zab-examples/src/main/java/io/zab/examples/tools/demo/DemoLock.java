@@ -52,7 +52,7 @@ final class DemoLock {
                         return new Grant(lock, Instant.now());
                     }
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Ask again. The abandoned request expires.
             }
             Thread.sleep(RETRY_MILLIS);

@@ -49,7 +49,7 @@ final class FailoverWatch {
         }
         try {
             return now.first.get(millis, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return null;
         } catch (ExecutionException e) {
             throw new AssertionError("The future never completes exceptionally", e);

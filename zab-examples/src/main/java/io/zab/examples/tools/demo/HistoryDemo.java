@@ -87,7 +87,7 @@ public final class HistoryDemo {
     static HistorySummary run(PrintStream out, Path directory, Plan plan, Absence absence, DemoCluster cluster)
             throws IOException, InterruptedException {
         HistoryDemo demo = new HistoryDemo(out, plan, absence, cluster);
-        try (StopWithProgram unused = new StopWithProgram(cluster, directory)) {
+        try (var _ = new StopWithProgram(cluster, directory)) {
             demo.run();
             HistorySummary summary = demo.summary();
             if (!summary.good()) {

@@ -109,7 +109,7 @@ final class LightLoad {
     private boolean put(NodeProcess node, String key, byte[] value) throws InterruptedException {
         try {
             return client.put(node.http(), key, value, REQUEST).status() == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -148,7 +148,7 @@ final class LightLoad {
             if (answer.status() == 200 || answer.status() == 202) {
                 hold(new LockClient(client, node.process().http(), name, LOCK_TTL, answer));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The node is down. The next step asks again, and the abandoned request expires.
         }
     }

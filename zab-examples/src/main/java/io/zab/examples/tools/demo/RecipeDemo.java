@@ -38,7 +38,7 @@ final class RecipeDemo {
         this.client = client;
         this.out = out;
         RecipeRequests requests = new RecipeRequests(client);
-        this.workers = new DemoWorkers(cluster.nodes(), requests, node -> true);
+        this.workers = new DemoWorkers(cluster.nodes(), requests, _ -> true);
         this.queue = new QueueTraffic(cluster.nodes(), requests);
         this.workerSteps = new Background("workers", Duration.ofMillis(300), workers::step);
         this.queueSteps = new Background("queue", Duration.ofMillis(100), queue::step);
@@ -94,7 +94,7 @@ final class RecipeDemo {
         Instant atNode = Ownerships.read(cluster.nodes()).stream()
                 .filter(owner -> owner.resource().equals(lock) && !owner.from().isAfter(granted))
                 .map(Ownership::from)
-                .reduce(granted, (earlier, later) -> later);
+                .reduce(granted, (_, later) -> later);
         if (atNode.isBefore(killed)) {
             out.accept(lock + " expired at node " + victim.id() + " before the kill");
             return;

@@ -60,7 +60,7 @@ final class RecordedClient {
             } else if (answer.status() == 404) {
                 output = new KeyValueOutput.Missing<>();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A failed read has no effect on the history.
         }
         if (output == null) {
@@ -95,7 +95,7 @@ final class RecordedClient {
                 unknown.accept(new Unknown(key, node.id(), false, "HTTP " + answer.status() + ": " + answer.error()));
             }
             return output;
-        } catch (NodeClient.NotConnectedException e) {
+        } catch (NodeClient.NotConnectedException _) {
             call.noEffect();
         } catch (IOException e) {
             call.unknown();

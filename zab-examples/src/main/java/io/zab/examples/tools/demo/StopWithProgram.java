@@ -28,7 +28,7 @@ final class StopWithProgram implements AutoCloseable {
             Folders.delete(directory);
         } catch (IOException e) {
             LOG.warn("could not delete {}: {}", directory, e.toString());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

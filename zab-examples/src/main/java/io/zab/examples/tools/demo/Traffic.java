@@ -131,7 +131,7 @@ final class Traffic {
                 () -> {
                     try {
                         client.run();
-                    } catch (InterruptedException e) {
+                    } catch (InterruptedException _) {
                         Thread.currentThread().interrupt();
                     }
                 },

@@ -70,7 +70,7 @@ final class Writer implements Runnable {
                     Thread.sleep(BACK_OFF_MILLIS);
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -107,7 +107,7 @@ final class Writer implements Runnable {
                 // The node responded, so a later kill does not explain the unknown outcome.
                 ledger.unknown(new Unknown(key, node.id(), false, "HTTP " + answer.status() + ": " + answer.error()));
             }
-        } catch (NodeClient.NotConnectedException e) {
+        } catch (NodeClient.NotConnectedException _) {
             // Nothing was sent, so there is nothing to record.
             return node.closing() ? Outcome.NOT_TAKEN : Outcome.NOT_ACKNOWLEDGED;
         } catch (IOException e) {

@@ -26,7 +26,7 @@ import tools.jackson.databind.module.SimpleModule;
 /** The examples for Jackson 3 in docs/reference/codecs.md. */
 class Jackson3PageTest extends JacksonValues {
     ObjectMapper json = JsonMapper.builder()
-            .changeDefaultPropertyInclusion(old -> JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
+            .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)

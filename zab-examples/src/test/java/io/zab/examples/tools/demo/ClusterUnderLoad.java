@@ -63,7 +63,7 @@ final class ClusterUnderLoad implements AutoCloseable {
     }
 
     private void launch(NodeProcess node, String classPath) throws IOException {
-        releases.compute(node, (same, before) -> classPath.equals(CURRENT) ? null : classPath);
+        releases.compute(node, (_, _) -> classPath.equals(CURRENT) ? null : classPath);
         node.start(classPath);
     }
 
@@ -75,7 +75,7 @@ final class ClusterUnderLoad implements AutoCloseable {
             NodeProcess slow = releases.keySet().stream()
                     .filter(node -> !node.alive() && node.lastWords().contains("threads of its transport are held up"))
                     .findFirst()
-                    .filter(node -> ++relaunches <= RELAUNCHES_MAX)
+                    .filter(_ -> ++relaunches <= RELAUNCHES_MAX)
                     .orElseThrow(() -> e);
             slow.start(releases.get(slow));
             awaitAllReady(timeout);

@@ -82,9 +82,9 @@ class DemoMembersTest {
         HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0));
         servers.add(server);
         server.serve(new PageRoutes(Map.of(NodeReport.PATH, () -> report, MemberReport.PATH, reported::get))
-                .or((request, threads) -> CompletableFuture.supplyAsync(this::change, threads)));
+                .or((_, threads) -> CompletableFuture.supplyAsync(this::change, threads)));
         NodeProcess process =
                 new NodeProcess(id, "", directory, server.address().getPort());
-        return new ControlledNode(process, client, steps -> {}, State.STARTING);
+        return new ControlledNode(process, client, _ -> {}, State.STARTING);
     }
 }

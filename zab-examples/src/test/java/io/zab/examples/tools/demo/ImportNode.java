@@ -40,7 +40,7 @@ final class ImportNode {
         zab.node().awaitReady(WAIT);
         String name = "of-" + zab.node().status().id();
         hold = zab.lock(name).acquireBlocking();
-        zab.job(name, Schedule.every(Duration.ofSeconds(1))).run(run -> runs.incrementAndGet());
+        zab.job(name, Schedule.every(Duration.ofSeconds(1))).run(_ -> runs.incrementAndGet());
     }
 
     private void write(int mebibytes) throws Exception {

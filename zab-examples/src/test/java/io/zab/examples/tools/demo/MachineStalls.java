@@ -15,7 +15,7 @@ final class MachineStalls implements AutoCloseable {
     private int stalls;
 
     MachineStalls() {
-        var unused = timer.scheduleWithFixedDelay(this::count, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::count, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the number of stalls so far, including one that has only just ended. */

@@ -130,7 +130,7 @@ final class Namespaces implements AutoCloseable {
     private static void quietly(String arguments) throws InterruptedException {
         try {
             ip(arguments);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Nothing to delete.
         }
     }

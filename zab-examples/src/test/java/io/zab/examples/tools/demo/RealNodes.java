@@ -85,7 +85,7 @@ final class RealNodes implements AutoCloseable {
             try {
                 status = client.get(node(id).http(), "/status", Duration.ofSeconds(2))
                         .json();
-            } catch (IOException notYet) {
+            } catch (IOException _) {
                 Thread.onSpinWait();
             }
         }

@@ -57,7 +57,7 @@ class UnknownTest {
 
     @Test
     void acceptsUnknownOutcomeIfTheNodeIsKilledBeforeItResponds() {
-        write(exchange -> node.kill());
+        write(_ -> node.kill());
 
         assertThat(ledger.unknowns().good()).isTrue();
         assertThat(ledger.unknowns().text()).isEqualTo("unknown=1 (all at killed nodes: 1 at node 2)");
@@ -66,7 +66,7 @@ class UnknownTest {
 
     @Test
     void missingResponseFromALiveNodeIsAFailure() {
-        write(exchange -> {});
+        write(_ -> {});
 
         assertThat(ledger.unknowns().notKilled()).singleElement().satisfies(unknown -> {
             assertThat(unknown.node()).isEqualTo(2);
@@ -102,9 +102,9 @@ class UnknownTest {
         RecordedClient client =
                 new RecordedClient(1, node, new NodeClient(), new HistoryRecorder<>(), false, unknown::add);
 
-        answers.add(exchange -> {});
+        answers.add(_ -> {});
         client.change("a", KeyValueInput.put("1"));
-        answers.add(exchange -> node.kill());
+        answers.add(_ -> node.kill());
         client.change("b", KeyValueInput.put("2"));
         answers.add(exchange -> send(exchange, 503, "{\"error\":\"closed\",\"outcome\":\"not_applied\"}"));
         client.change("c", KeyValueInput.put("3"));

@@ -67,7 +67,7 @@ public final class Checks {
     public static <T> byte[] encode(Codec<T> codec, T value) throws IOException {
         try {
             return codec.encode(value, Limits.VALUE_BYTES);
-        } catch (PayloadTooLargeException e) {
+        } catch (PayloadTooLargeException _) {
             throw Refusal.limit("the value is too large, and the limit is " + Limits.VALUE_BYTES
                             + " bytes. Store it elsewhere and pass a reference")
                     .toException();

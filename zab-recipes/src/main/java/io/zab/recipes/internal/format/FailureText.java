@@ -51,7 +51,7 @@ public final class FailureText {
                 frames.subList(FRAMES_MAX - 2, frames.size() - 2).clear();
             }
             return frames;
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             return List.of();
         }
     }
@@ -64,7 +64,7 @@ public final class FailureText {
                 root = Objects.requireNonNullElse(root.getCause(), root);
             }
             return root;
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             return thrown;
         }
     }
@@ -72,7 +72,7 @@ public final class FailureText {
     private static String describe(Throwable thrown) {
         try {
             return of(thrown.getClass().getName() + (thrown.getMessage() == null ? "" : ": " + thrown.getMessage()));
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             return of(thrown.getClass().getName());
         }
     }

@@ -118,7 +118,7 @@ final class HeapReports {
                     && !heap.equals(Heap.TOO_SMALL)
                     && !process.host().isReachable(peer)) {
                 Heap generous = new Heap(heap.capacity() + heap.capacity() / 32, heap.storeBytes());
-                boolean late = now - absentSince.computeIfAbsent(peer, any -> now) >= ABSENCE_NANOS;
+                boolean late = now - absentSince.computeIfAbsent(peer, _ -> now) >= ABSENCE_NANOS;
                 forgets = (late || !budget.holds(generous)) && !isUsual(peer, generous.capacity(), voters);
             }
             if (forgets) {
@@ -134,6 +134,6 @@ final class HeapReports {
                         Records.encode(command),
                         MountHost.Lane.CONTROL,
                         process.settings().proposeTimeout(),
-                        (result, failure) -> proposing = false);
+                        (_, _) -> proposing = false);
     }
 }

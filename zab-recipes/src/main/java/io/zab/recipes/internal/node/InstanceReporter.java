@@ -101,7 +101,7 @@ public final class InstanceReporter implements StateListener {
         if (record.length <= process.settings().payloadBytesMax().getAsInt()) {
             sending = true;
             process.host()
-                    .propose(record, MountHost.Lane.CONTROL, process.settings().proposeTimeout(), (result, failure) -> {
+                    .propose(record, MountHost.Lane.CONTROL, process.settings().proposeTimeout(), (result, _) -> {
                         sending = false;
                         if (Boolean.TRUE.equals(result)) {
                             sendNext();

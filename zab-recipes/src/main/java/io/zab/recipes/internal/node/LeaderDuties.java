@@ -150,7 +150,7 @@ public final class LeaderDuties {
         byte[] upgrade = node.state().upgradeRecord(process.host().activeVersion());
         if (upgrade != null) {
             current.upgrading = true;
-            propose(upgrade, (result, failure) -> current.upgrading = false);
+            propose(upgrade, (_, _) -> current.upgrading = false);
         } else if (!process.host().isActive() || now >= current.requestVersionAt) {
             current.requestVersionAt = now + VERSION_REQUEST_GAP_NANOS;
             process.host().requestVersion();
@@ -205,7 +205,7 @@ public final class LeaderDuties {
             Timers timers = node.state().timers();
             Tick tick = timers.nextTick(current.epoch, now + offset, TIMERS_PER_TICK);
             boolean partial = tick.seen() < node.state().zxid();
-            propose(Records.encode(tick), (result, failure) -> {
+            propose(Records.encode(tick), (_, _) -> {
                 current.ticking = false;
                 if (partial) {
                     // The pause lets slower followers keep up, so that their reads do not wait for several ticks.
@@ -293,9 +293,9 @@ public final class LeaderDuties {
         for (int server : clients.servers()) {
             if (server == self || process.host().isReachable(server)) {
                 current.serverSeenAt.remove(server);
-            } else if (now - current.serverSeenAt.computeIfAbsent(server, any -> now) >= SERVER_LOST_NANOS) {
+            } else if (now - current.serverSeenAt.computeIfAbsent(server, _ -> now) >= SERVER_LOST_NANOS) {
                 current.serverSeenAt.remove(server);
-                propose(Records.encode(new ClientCommand.DetachAll(server)), (result, failure) -> {});
+                propose(Records.encode(new ClientCommand.DetachAll(server)), (_, _) -> {});
             }
         }
     }
@@ -303,7 +303,7 @@ public final class LeaderDuties {
     private void proposeSuspicion(Term current, int peer) {
         if (current.suspecting.add(peer)) {
             current.toSuspect.remove(peer);
-            propose(Records.encode(new SessionCommand.Suspect(peer)), (result, failure) -> {
+            propose(Records.encode(new SessionCommand.Suspect(peer)), (_, failure) -> {
                 current.suspecting.remove(peer);
                 if (failure != null) {
                     current.toSuspect.add(peer);
@@ -317,7 +317,7 @@ public final class LeaderDuties {
         gone.values().removeIf(each -> each.until() <= now);
         gone.forEach((peer, each) -> {
             if (!node.state().sessions().releasedBy(each.command()).isEmpty() && current.releasing.add(peer)) {
-                propose(Records.encode(each.command()), (result, failure) -> current.releasing.remove(peer));
+                propose(Records.encode(each.command()), (_, _) -> current.releasing.remove(peer));
             }
         });
     }

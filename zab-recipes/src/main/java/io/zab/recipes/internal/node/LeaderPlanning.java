@@ -147,7 +147,7 @@ final class LeaderPlanning implements StateListener {
                         Records.encode(new WorkCommand.Plan(moves)),
                         MountHost.Lane.CONTROL,
                         process.settings().proposeTimeout(),
-                        (result, failure) -> process.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {
+                        (_, failure) -> process.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {
                             inFlight.remove(group);
                             replan(group);
                             schedulePlan();

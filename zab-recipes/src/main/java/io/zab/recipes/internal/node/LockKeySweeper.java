@@ -128,7 +128,7 @@ public final class LockKeySweeper implements StateListener {
                             Records.encode(new ConfigCommand.Commit(0, batch)),
                             MountHost.Lane.PRIORITY,
                             process.settings().proposeTimeout(),
-                            (result, failure) -> inFlight--);
+                            (_, _) -> inFlight--);
             batch.clear();
         }
     }

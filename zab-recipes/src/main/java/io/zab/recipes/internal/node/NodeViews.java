@@ -96,7 +96,7 @@ final class NodeViews implements Views {
                 .readBarrier(
                         lane,
                         deadline,
-                        (reached, failure) -> completion.complete(failure == null ? answer(query) : null, failure));
+                        (_, failure) -> completion.complete(failure == null ? answer(query) : null, failure));
     }
 
     @Override

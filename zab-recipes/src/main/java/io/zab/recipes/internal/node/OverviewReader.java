@@ -58,7 +58,7 @@ final class OverviewReader {
         Map<Long, PeerId> peers = new HashMap<>();
         Totals totals = node.process().callLocked(() -> {
             Sessions sessions = node.state().sessions();
-            sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Peers.label(session.peer())));
+            sessions.matching(_ -> true).forEach(session -> peers.put(session.id(), Peers.label(session.peer())));
             QueueState queues = node.parts().queues();
             queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
             Overview.JobTotals jobs = reader.addJobs(node.parts().jobs());
@@ -81,7 +81,7 @@ final class OverviewReader {
         }
         if (makeRoom(locks, request.name())) {
             LockCounts counts = locks.computeIfAbsent(
-                    request.name(), name -> new LockCounts(request.kind(), new HashMap<>(), new HashMap<>()));
+                    request.name(), _ -> new LockCounts(request.kind(), new HashMap<>(), new HashMap<>()));
             (held ? counts.holders : counts.waiters).merge(peer, 1, Integer::sum);
         }
     }

@@ -24,7 +24,7 @@ final class OverviewViews {
         Namespace namespace;
         try {
             namespace = new Namespace(query.name().replaceFirst(":$", ""));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Answer.refused(Refusal.invalid(Checks.quote(query.name()) + " is not the prefix of a namespace"));
         }
         Set<String> listed = query.listed().map(TreeSet::new).orElse(null);

@@ -213,7 +213,7 @@ public final class RecipeMount extends RecipeThreads
     /** The node reports such a rejection before {@code propose} returns. */
     private static @Nullable OverloadedException overloadOf(CompletableFuture<?> future) {
         return future.isCompletedExceptionally()
-                        && future.handle((result, failure) -> failure).join() instanceof OverloadedException overload
+                        && future.handle((_, failure) -> failure).join() instanceof OverloadedException overload
                 ? overload
                 : null;
     }
@@ -271,7 +271,7 @@ public final class RecipeMount extends RecipeThreads
     }
 
     private void forward(CompletableFuture<?> future, Completion completion) {
-        var unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((result, failure) -> {
             try {
                 if (failure == null && Thread.currentThread().equals(applyThread) && !Thread.holdsLock(process)) {
                     runLocked(() -> completion.complete(result, null));

@@ -71,7 +71,7 @@ final class TimedReleases implements StateListener {
                             Records.encode(new TimedOfferCommand.Release(now.getAsLong())),
                             MountHost.Lane.CONTROL,
                             process.settings().proposeTimeout(),
-                            (result, failure) -> checkAfter(GAP_MILLIS));
+                            (_, _) -> checkAfter(GAP_MILLIS));
         }
     }
 }

@@ -56,7 +56,7 @@ final class VoterPoll extends VoterClock {
         propose(
                 new JobCommand.AskTime(asked.id),
                 process.settings().proposeTimeout(),
-                (result, failure) -> process.scheduler().after(wait, () -> {
+                (_, _) -> process.scheduler().after(wait, () -> {
                     if (isMeasuring(asked.id) && !conclude(asked, false)) {
                         ask(asked);
                     }
@@ -128,7 +128,7 @@ final class VoterPoll extends VoterClock {
         propose(
                 new JobCommand.ReportTime(process.host().wallMillis()),
                 process.settings().timeouts().followerTimeout(),
-                (result, failure) -> {
+                (_, _) -> {
                     reporting = false;
                     if (askedAgain) {
                         reportLater();

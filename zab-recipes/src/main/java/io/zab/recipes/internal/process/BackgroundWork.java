@@ -38,7 +38,7 @@ public interface BackgroundWork {
             try {
                 work.get(left, TimeUnit.NANOSECONDS);
                 return true;
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 return false;
             } catch (ExecutionException e) {
                 throw new CompletionException(e.getCause());

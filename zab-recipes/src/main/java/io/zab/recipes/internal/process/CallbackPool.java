@@ -134,7 +134,7 @@ final class CallbackPool {
             handedOver.add(this);
             try {
                 executor.execute(this::callUnlessBegun);
-            } catch (RuntimeException | Error rejected) {
+            } catch (RuntimeException | Error _) {
                 callUnlessBegun(); // No future may hang because the application has shut its executor down.
             }
         }
@@ -196,7 +196,7 @@ final class CallbackPool {
             body.run();
         });
         threads.add(thread);
-        thread.setUncaughtExceptionHandler((dead, failure) -> {
+        thread.setUncaughtExceptionHandler((_, failure) -> {
             // An ending thread starts its successor if a task has just arrived.
             if (!ThreadLimit.isCause(failure)) {
                 onFailure.accept(failure);
@@ -416,7 +416,7 @@ final class CallbackPool {
         closed = true;
         for (ThreadPoolExecutor each : pools()) {
             // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
-            var unused = ThreadLimit.tryStart(() -> each.setCorePoolSize(each.getMaximumPoolSize()));
+            var _ = ThreadLimit.tryStart(() -> each.setCorePoolSize(each.getMaximumPoolSize()));
         }
         saturated = true;
         moveCompletionsToReserves();

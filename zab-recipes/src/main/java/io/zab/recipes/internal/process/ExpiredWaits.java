@@ -32,12 +32,12 @@ final class ExpiredWaits {
     }
 
     void add(Wait<?> wait) {
-        groups.computeIfAbsent(wait.name, name -> new Group()).waits.add(wait);
+        groups.computeIfAbsent(wait.name, _ -> new Group()).waits.add(wait);
     }
 
     void remove(Wait<?> wait) {
         groups.computeIfPresent(
-                wait.name, (name, group) -> group.waits.remove(wait) && group.waits.isEmpty() ? null : group);
+                wait.name, (_, group) -> group.waits.remove(wait) && group.waits.isEmpty() ? null : group);
     }
 
     void onRequest(String name) {

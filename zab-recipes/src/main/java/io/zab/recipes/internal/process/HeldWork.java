@@ -34,7 +34,7 @@ public final class HeldWork {
         CompletableFuture<T> result =
                 request.thenCompose(hold -> start(hold, wanted, work)).copy();
         returned.set(result);
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((_, _) -> {
             if (waiting.getAndSet(false)) {
                 request.cancel(false);
             }
@@ -50,7 +50,7 @@ public final class HeldWork {
             }
             CompletionStage<T> stage = Objects.requireNonNull(
                     work.apply(hold), "The work of withHold returned null. Return the stage that ends with the work");
-            return stage.whenComplete((value, failure) -> hold.close());
+            return stage.whenComplete((_, _) -> hold.close());
         } catch (Throwable failure) { // Kotlin code also throws checked exceptions.
             hold.close();
             throw failure;

@@ -21,7 +21,7 @@ public final class LocalProcess {
             Thread.ofPlatform().daemon().name("host-name-lookup").unstarted(() -> host = FailureText.of(lookUpHost()));
 
     static {
-        var unused = ThreadLimit.tryStart(LOOKUP::start); // An error here would make the class unusable for good.
+        var _ = ThreadLimit.tryStart(LOOKUP::start); // An error here would make the class unusable for good.
     }
 
     private LocalProcess() {}
@@ -39,7 +39,7 @@ public final class LocalProcess {
     private static String lookUpHost() {
         try {
             return InetAddress.getLocalHost().getHostName();
-        } catch (IOException unresolved) {
+        } catch (IOException _) {
             return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
         }
     }
@@ -49,7 +49,7 @@ public final class LocalProcess {
         try (InputStream in = LocalProcess.class.getResourceAsStream("version.txt")) {
             String built = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
             return built.startsWith("$") ? "development" : built;
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -57,8 +57,8 @@ public interface Platform {
     /** Waits for the latch, if {@link #allowsBlocking} permits that. An interrupt ends the wait and stays set. */
     default void await(CountDownLatch latch, long nanos) {
         try {
-            var unused = allowsBlocking() && latch.await(nanos, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+            var _ = allowsBlocking() && latch.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

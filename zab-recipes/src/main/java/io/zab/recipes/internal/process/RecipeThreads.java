@@ -196,7 +196,7 @@ public abstract class RecipeThreads implements Platform {
     protected void startTimer(String name) {
         callbacks.name(name + "-callback");
         timer.setName(name);
-        timer.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
+        timer.setUncaughtExceptionHandler((_, failure) -> fail(failure));
         LogRelay.retain();
         try {
             timer.start();

@@ -53,7 +53,7 @@ public final class ReleaseWaits implements StateListener {
         }
 
         void poll() {
-            process.views().fetch(expiry, (result, failure) -> {
+            process.views().fetch(expiry, (result, _) -> {
                 long nanos = result instanceof Answer answer && answer.refusal() == null ? answer.amount() : -1;
                 expiryNanos = Math.max(expiryNanos, nanos);
                 boolean ended = nanos == 0;

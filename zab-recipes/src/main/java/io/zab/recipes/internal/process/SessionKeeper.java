@@ -108,7 +108,7 @@ public final class SessionKeeper {
     private void proposeOpen(Attempt attempt) {
         RecipeHost.Settings settings = process.settings();
         byte[] open = Records.encode(new SessionCommand.Open(attempt.nonce, leaseNanos(), settings.fastRelease()));
-        process.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
+        process.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (_, failure) -> {
             if (isCurrent(attempt) && attempt.id == 0) {
                 lastFailure = failure;
                 process.scheduler().after(Outbox.RETRY_NANOS, () -> {
@@ -178,7 +178,7 @@ public final class SessionKeeper {
 
     private void refute(Attempt attempt, long suspicion) {
         byte[] refute = Records.encode(new SessionCommand.Refute(attempt.id, suspicion));
-        process.host().propose(refute, MountHost.Lane.URGENT, process.settings().lease(), (result, failure) -> {
+        process.host().propose(refute, MountHost.Lane.URGENT, process.settings().lease(), (_, failure) -> {
             if (failure != null && attempt.refuted == suspicion) {
                 attempt.refuted = -1; // The next refresh tries again.
                 if (attempt.unlimited) {
@@ -204,7 +204,7 @@ public final class SessionKeeper {
         long began = process.scheduler().now();
         long leaseStart = process.scheduler().leaseTime();
         long late = attempt.lateNanos;
-        process.host().leaseBarrier(process.settings().lease(), (reached, failure) -> {
+        process.host().leaseBarrier(process.settings().lease(), (_, failure) -> {
             if (!isCurrent(attempt)) {
                 return;
             }
@@ -280,7 +280,7 @@ public final class SessionKeeper {
 
     private void proposeClose(long id) {
         byte[] close = Records.encode(new SessionCommand.Close(id));
-        process.host().propose(close, MountHost.Lane.CONTROL, process.settings().lease(), (result, failure) -> {});
+        process.host().propose(close, MountHost.Lane.CONTROL, process.settings().lease(), (_, _) -> {});
     }
 
     /** Ends the lease at once, and opens a new session. */

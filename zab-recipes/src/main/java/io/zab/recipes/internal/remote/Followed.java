@@ -62,7 +62,7 @@ final class Followed {
         if (!suspended.isEmpty() && (known == null || suspended.containsKey(known))) {
             throw Refusal.limit(cause).toException();
         }
-        byQuery.computeIfAbsent(query, any -> subscribe(query)).listeners.add(listener);
+        byQuery.computeIfAbsent(query, _ -> subscribe(query)).listeners.add(listener);
     }
 
     private Subscription subscribe(Query.Named query) {

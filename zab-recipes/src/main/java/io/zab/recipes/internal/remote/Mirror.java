@@ -126,13 +126,12 @@ final class Mirror implements Views {
 
     private void fetchMissingValue(ClaimId claim) {
         if (claims.get(claim) instanceof View.Taken taken && !taken.complete()) {
-            host.reads.ask(
-                    new Query.Value(taken.message().queue(), claim), false, RecipeHost.NEVER, (result, failure) -> {
-                        if (result instanceof Answer answer && taken.equals(claims.get(claim))) {
-                            answer.first(View.Taken.class).ifPresent(this::install);
-                            publish();
-                        }
-                    });
+            host.reads.ask(new Query.Value(taken.message().queue(), claim), false, RecipeHost.NEVER, (result, _) -> {
+                if (result instanceof Answer answer && taken.equals(claims.get(claim))) {
+                    answer.first(View.Taken.class).ifPresent(this::install);
+                    publish();
+                }
+            });
         }
     }
 

@@ -98,7 +98,7 @@ final class Reads {
         if (!sent.containsKey(frame.number()) && !host.followed.has(frame.number())) {
             return;
         }
-        List<View> parts = pages.computeIfAbsent(frame.number(), any -> new ArrayList<>());
+        List<View> parts = pages.computeIfAbsent(frame.number(), _ -> new ArrayList<>());
         parts.addAll(frame.parts());
         if (!frame.last()) {
             return;

@@ -81,7 +81,7 @@ final class RecentAnswers {
     }
 
     private Lookup askIfStale(Query query, Duration ageMax) {
-        Known known = leastRecentFirst.computeIfAbsent(query, any -> new Known());
+        Known known = leastRecentFirst.computeIfAbsent(query, _ -> new Known());
         if (leastRecentFirst.size() > QUERIES_MAX) {
             leastRecentFirst.remove(leastRecentFirst.keySet().iterator().next());
         }
@@ -89,7 +89,7 @@ final class RecentAnswers {
         if (known.answered.getCount() == 0 && known.answeredAt + ageMax.toNanos() <= now) {
             known.askedAt = host.uplink.runningNanos();
             known.answered = new CountDownLatch(1);
-            host.mirror.fetch(query, (result, failure) -> {
+            host.mirror.fetch(query, (result, _) -> {
                 if (result instanceof Answer answer) {
                     known.answer = answer;
                     lastAnswerAt = host.uplink.runningNanos();

@@ -206,7 +206,7 @@ public final class RemoteHost implements RecipeHost {
                 process().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
         if (!text.isEmpty() && !current.equals(described) && !process().isClosed()) {
             described = current;
-            commands.add(Records.encode(current), NEVER, (result, failure) -> {
+            commands.add(Records.encode(current), NEVER, (_, failure) -> {
                 if (failure != null && !(failure instanceof PayloadTooLargeException)) {
                     described = null;
                 }
@@ -307,7 +307,7 @@ public final class RemoteHost implements RecipeHost {
                     || (lane == MountHost.Lane.DIRECT_WAITING
                             && waitsForRoom()
                             && capacity.tryAcquire(weight, Checks.nanos(deadline), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }
@@ -323,7 +323,7 @@ public final class RemoteHost implements RecipeHost {
         if (lane == MountHost.Lane.DIRECT_WAITING) {
             // A caller waits for it, and a server may hold a plain barrier back for a batch.
             Completion passed =
-                    (answer, failure) -> completion.complete(failure == null ? new Zxid(mirror.zxid()) : null, failure);
+                    (_, failure) -> completion.complete(failure == null ? new Zxid(mirror.zxid()) : null, failure);
             process().runLocked(() -> reads.ask(new Query.UsedBytes(), true, deadline, passed));
         } else {
             process().runLocked(() -> reads.barrier(deadline, completion));

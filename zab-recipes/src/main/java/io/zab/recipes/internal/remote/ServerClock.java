@@ -18,7 +18,7 @@ final class ServerClock extends VoterClock {
     @Override
     protected void begin(long id) {
         long began = steadyMillis();
-        process.views().fetch(new Query.Time(), (result, failure) -> {
+        process.views().fetch(new Query.Time(), (result, _) -> {
             if (!isMeasuring(id)) {
                 return;
             }

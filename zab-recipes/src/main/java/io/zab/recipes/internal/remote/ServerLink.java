@@ -109,7 +109,7 @@ final class ServerLink implements Link.Listener {
                     fail("it sent an unexpected " + frame.getClass().getSimpleName());
                 }
             });
-        } catch (IOException e) {
+        } catch (IOException _) {
             onClosed("it sent a malformed frame. Check that this is a zab server's client port");
         }
     }

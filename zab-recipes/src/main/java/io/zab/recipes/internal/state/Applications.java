@@ -38,7 +38,7 @@ public final class Applications extends RecipeState<Announce> {
     private final Table<Long, Row> rows = new Table<Long, Row>(
                     Codec.longs(),
                     Codec.records(Row.class),
-                    (session, row) -> row.application().charge())
+                    (_, row) -> row.application().charge())
             .optional();
     /** The sessions by application. No set is empty. */
     private final Map<Application, Set<Long>> sessions = new HashMap<>();
@@ -92,7 +92,7 @@ public final class Applications extends RecipeState<Announce> {
             checkedVersion = state.version();
             forgetChecks();
         }
-        return checked.computeIfAbsent(session, any -> findConflict(own, namespacesOf(session)))
+        return checked.computeIfAbsent(session, _ -> findConflict(own, namespacesOf(session)))
                 .orElse(null);
     }
 
@@ -152,12 +152,12 @@ public final class Applications extends RecipeState<Announce> {
     }
 
     private void index(long session) {
-        sessions.computeIfAbsent(of(session), any -> new TreeSet<>()).add(session);
+        sessions.computeIfAbsent(of(session), _ -> new TreeSet<>()).add(session);
     }
 
     @Override
     protected void onSessionEnded(long session) {
-        sessions.computeIfPresent(of(session), (any, ids) -> ids.remove(session) && ids.isEmpty() ? null : ids);
+        sessions.computeIfPresent(of(session), (_, ids) -> ids.remove(session) && ids.isEmpty() ? null : ids);
         rows.remove(session);
         forgetChecks();
     }

@@ -34,10 +34,10 @@ public final class Budget extends RecipeState<BudgetCommand> {
     private static final long RESERVE_MIN_BYTES = 1 << 20;
 
     /** One row at most, under key 0. */
-    private final Table<Long, Long> setting = new Table<>(Codec.longs(), Codec.longs(), (key, bytes) -> 0);
+    private final Table<Long, Long> setting = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
 
-    private final Table<String, Long> quotas = new Table<>(Codec.strings(), Codec.longs(), (namespace, bytes) -> 0);
-    private final Table<Long, Heap> heaps = new Table<>(Codec.longs(), Codec.records(Heap.class), (peer, heap) -> 0);
+    private final Table<String, Long> quotas = new Table<>(Codec.strings(), Codec.longs(), (_, _) -> 0);
+    private final Table<Long, Heap> heaps = new Table<>(Codec.longs(), Codec.records(Heap.class), (_, _) -> 0);
     private Heap smallest = new Heap(BYTES_MAX, 0);
     private long smallestPeer;
 

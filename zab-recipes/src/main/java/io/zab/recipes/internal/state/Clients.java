@@ -48,12 +48,12 @@ public final class Clients extends RecipeState<ClientCommand> {
         }
     }
 
-    private final Table<Long, Row> rows = new Table<>(Codec.longs(), Codec.records(Row.class), (id, row) -> 0);
+    private final Table<Long, Row> rows = new Table<>(Codec.longs(), Codec.records(Row.class), (_, _) -> 0);
     private final Table<Numbered, Result> results =
-            new Table<>(Codec.records(Numbered.class), Codec.records(Result.class), (command, result) -> 0);
+            new Table<>(Codec.records(Numbered.class), Codec.records(Result.class), (_, _) -> 0);
 
     /** One row at most, with key 0. */
-    final Table<Long, Long> lastId = new Table<>(Codec.longs(), Codec.longs(), (key, id) -> 0);
+    final Table<Long, Long> lastId = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
 
     private final Map<String, Integer> ids = new TreeMap<>();
     private final Map<String, Integer> namesakes = new TreeMap<>();
@@ -228,8 +228,8 @@ public final class Clients extends RecipeState<ClientCommand> {
         Row old = rows.remove((long) client);
         if (old != null) {
             ids.remove(old.key());
-            namesakes.computeIfPresent(old.namespaces().toString(), (any, count) -> count == 1 ? null : count - 1);
-            byServer.computeIfPresent(old.server(), (any, set) -> set.remove(client) && set.isEmpty() ? null : set);
+            namesakes.computeIfPresent(old.namespaces().toString(), (_, count) -> count == 1 ? null : count - 1);
+            byServer.computeIfPresent(old.server(), (_, set) -> set.remove(client) && set.isEmpty() ? null : set);
         }
         if (next != null) {
             rows.put((long) client, next);
@@ -242,7 +242,7 @@ public final class Clients extends RecipeState<ClientCommand> {
         ids.put(row.key(), client);
         namesakes.merge(row.namespaces().toString(), 1, Integer::sum);
         if (row.server() != 0) {
-            byServer.computeIfAbsent(row.server(), any -> new TreeSet<>()).add(client);
+            byServer.computeIfAbsent(row.server(), _ -> new TreeSet<>()).add(client);
         }
     }
 

@@ -19,8 +19,7 @@ public final class Instances extends RecipeState<InstanceCommand> {
     /** @param since the leader's time at the process's first description */
     public record Instance(InstanceCommand.Describe description, long since) {}
 
-    private final Table<Long, Instance> byPeer =
-            new Table<>(Codec.longs(), Codec.records(Instance.class), (peer, row) -> 0);
+    private final Table<Long, Instance> byPeer = new Table<>(Codec.longs(), Codec.records(Instance.class), (_, _) -> 0);
 
     Instances(ReplicatedState state) {
         super(state, InstanceCommand.class);

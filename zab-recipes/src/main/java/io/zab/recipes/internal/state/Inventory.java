@@ -27,7 +27,7 @@ public record Inventory(Category category, Supplier<Stream<Item>> items, BiPredi
     public static <V> Inventory ofClaims(Category category, Table<ClaimId, V> table, Function<V, String> name) {
         return new Inventory(
                 category,
-                () -> table.items((claim, row, bytes) -> new Item(name.apply(row), 0, bytes, false)),
-                (any, id) -> false);
+                () -> table.items((_, row, bytes) -> new Item(name.apply(row), 0, bytes, false)),
+                (_, _) -> false);
     }
 }

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Records for each session whether the user chose its application's name. A part of mount version 4. */
 public final class NameOrigins extends RecipeState<AnnounceOrigin> {
 
-    private final Table<Long, Origin> rows =
-            new Table<>(Codec.longs(), Codec.records(Origin.class), (session, origin) -> 0);
+    private final Table<Long, Origin> rows = new Table<>(Codec.longs(), Codec.records(Origin.class), (_, _) -> 0);
 
     NameOrigins(ReplicatedState state) {
         super(state, AnnounceOrigin.class);

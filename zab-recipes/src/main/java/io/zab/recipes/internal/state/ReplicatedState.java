@@ -391,14 +391,14 @@ public final class ReplicatedState {
     }
 
     public void registerClaim(ClaimId claim, RecipeState<?> part) {
-        claimsBySession.computeIfAbsent(claim.session(), any -> new TreeMap<>()).put(claim, part);
+        claimsBySession.computeIfAbsent(claim.session(), _ -> new TreeMap<>()).put(claim, part);
         if (Peers.isClient(proposer)) {
             markChanged(claim);
         }
     }
 
     public void unregisterClaim(ClaimId claim) {
-        claimsBySession.computeIfPresent(claim.session(), (session, claims) -> {
+        claimsBySession.computeIfPresent(claim.session(), (_, claims) -> {
             claims.remove(claim);
             return claims.isEmpty() ? null : claims;
         });
@@ -486,7 +486,7 @@ public final class ReplicatedState {
 
     /** Reads a snapshot without touching the state, so it needs no lock. Returns the action that installs it. */
     public Runnable read(DataInput in) throws IOException {
-        return read(in, footprint -> {});
+        return read(in, _ -> {});
     }
 
     /** @param beforeRows receives the {@link #footprint} of a snapshot of version 4 or later */

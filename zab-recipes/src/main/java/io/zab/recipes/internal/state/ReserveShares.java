@@ -23,7 +23,7 @@ public final class ReserveShares {
         String namespace = Namespace.nameIn(fullName);
         long before = bytes.getOrDefault(namespace, 0L);
         long after = before + charge;
-        bytes.compute(namespace, (any, old) -> after == 0 ? null : after);
+        bytes.compute(namespace, (_, _) -> after == 0 ? null : after);
         smallTotal += (after <= SMALL_BYTES ? after : 0) - (before <= SMALL_BYTES ? before : 0);
     }
 

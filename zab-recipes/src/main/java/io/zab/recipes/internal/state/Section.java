@@ -17,7 +17,7 @@ public interface Section {
 
     /** Returns a view that later changes do not affect, so that any thread can read it. */
     default NamedCharges charges() {
-        return action -> {};
+        return _ -> {};
     }
 
     /** Reports the current {@link #charges}, and later each row that is added or, with a negative charge, removed. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions extends RecipeState<SessionCommand> {
 
     private final Table<Long, Session> sessions =
-            new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Charges.ROW_BYTES);
+            new Table<>(Codec.longs(), Codec.records(Session.class), (_, _) -> Charges.ROW_BYTES);
 
     /** No set is empty. */
     private final Map<Integer, Set<Long>> byPeer = new TreeMap<>();
@@ -179,7 +179,7 @@ public final class Sessions extends RecipeState<SessionCommand> {
     private void end(long session) {
         int peer = sessions.require(session).peer();
         sessions.remove(session);
-        byPeer.computeIfPresent(peer, (any, ids) -> ids.remove(session) && ids.isEmpty() ? null : ids);
+        byPeer.computeIfPresent(peer, (_, ids) -> ids.remove(session) && ids.isEmpty() ? null : ids);
         state.markChangedClient(peer);
         state.timers().cancel(this, session);
         new TreeMap<>(state.claimsOf(session)).forEach((claim, part) -> part.endClaim(claim, true));
@@ -192,7 +192,7 @@ public final class Sessions extends RecipeState<SessionCommand> {
     }
 
     private void index(Session session) {
-        byPeer.computeIfAbsent(session.peer(), any -> new TreeSet<>()).add(session.id());
+        byPeer.computeIfAbsent(session.peer(), _ -> new TreeSet<>()).add(session.id());
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     private final Codec<V> values;
     private final ToLongBiFunction<K, V> charge;
     private final @Nullable BiFunction<K, V, String> name;
-    private ObjLongConsumer<String> ledger = (any, change) -> {};
+    private ObjLongConsumer<String> ledger = (_, _) -> {};
     private PersistentMap<K, V> rows = PersistentMap.empty();
     private long bytes;
     private int firstVersion = 1;

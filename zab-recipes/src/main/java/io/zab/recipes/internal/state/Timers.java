@@ -39,9 +39,9 @@ public final class Timers extends RecipeState<Tick> {
     }
 
     private final Table<Key, Timer> timers =
-            new Table<>(Codec.records(Key.class), Codec.records(Timer.class), (key, timer) -> Charges.TIMER_BYTES);
+            new Table<>(Codec.records(Key.class), Codec.records(Timer.class), (_, _) -> Charges.TIMER_BYTES);
     /** One row at most: the zxid of the last tick, and its time. */
-    private final Table<Long, Long> clock = new Table<>(Codec.longs(), Codec.longs(), (zxid, time) -> 0);
+    private final Table<Long, Long> clock = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
 
     /** By the zxid that created them. */
     private final TreeSet<Slot> unstarted = new TreeSet<>(Slot.ORDER);

@@ -74,9 +74,7 @@ class RecipeMountTest {
                     List.of(),
                     null);
             return (ZabNode) Proxy.newProxyInstance(
-                    ZabNode.class.getClassLoader(),
-                    new Class<?>[] {ZabNode.class},
-                    (node, method, arguments) -> status);
+                    ZabNode.class.getClassLoader(), new Class<?>[] {ZabNode.class}, (_, _, _) -> status);
         }
 
         @Override
@@ -235,7 +233,7 @@ class RecipeMountTest {
     void alarmRunsDuringAStreamOfRejections() throws Exception {
         RecipeProcess process = startFull();
         CompletableFuture<Boolean> alarmCameFirst = new CompletableFuture<>();
-        recipes.propose(new byte[1], MountHost.Lane.DIRECT, Duration.ofDays(1), (result, failure) -> {
+        recipes.propose(new byte[1], MountHost.Lane.DIRECT, Duration.ofDays(1), (_, _) -> {
             process.scheduler().after(0, () -> alarmCameFirst.complete(true));
             proposeRepeatedly(1_000, () -> alarmCameFirst.complete(false));
         });
@@ -250,7 +248,7 @@ class RecipeMountTest {
                     new byte[1],
                     MountHost.Lane.DIRECT,
                     Duration.ofDays(1),
-                    (result, failure) -> proposeRepeatedly(times - 1, then));
+                    (_, _) -> proposeRepeatedly(times - 1, then));
         }
     }
 
@@ -302,7 +300,7 @@ class RecipeMountTest {
                     () -> cluster.get(1)
                             .lock("a")
                             .tryAcquire(Duration.ofSeconds(1))
-                            .exceptionally(sessionLost -> Optional.empty())
+                            .exceptionally(_ -> Optional.empty())
                             .get()
                             .isPresent());
         }

@@ -272,7 +272,7 @@ class SmallHeapTest {
         cluster = ScriptedCluster.atVersion(3);
         startAll(65 * KIB);
         for (int i = 0; i < 80_000; i++) {
-            var unused = cluster.zab(1).config().put("k" + i, new byte[0]);
+            var _ = cluster.zab(1).config().put("k" + i, new byte[0]);
         }
         cluster.run();
         ALL.forEach(id -> cluster.node(id).recipes.heap().shareWithStore(() -> 280L * KIB * KIB));

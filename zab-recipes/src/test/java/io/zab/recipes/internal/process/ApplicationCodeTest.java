@@ -118,7 +118,7 @@ class ApplicationCodeTest {
                     call.inside = call.zab::finishBackgroundWork;
                     return call.start().result();
                 }))
-                .allSatisfy((kind, result) -> assertThat(result).isEqualTo("valid, no interrupt, awaited"));
+                .allSatisfy((_, result) -> assertThat(result).isEqualTo("valid, no interrupt, awaited"));
     }
 
     /** This is also what the JVM's shutdown does under {@code ShutdownAction.INTERRUPT}. */
@@ -170,7 +170,7 @@ class ApplicationCodeTest {
                     call.start().zab.newScope().finishBackgroundWork();
                     return call.resultAfter(SHORT);
                 }))
-                .allSatisfy((kind, result) -> assertThat(result).isEqualTo("valid, no interrupt, awaited"));
+                .allSatisfy((_, result) -> assertThat(result).isEqualTo("valid, no interrupt, awaited"));
     }
 
     @Test
@@ -272,7 +272,7 @@ class ApplicationCodeTest {
                     });
             Thread.currentThread().setContextClassLoader(before);
             if (kind == Kind.JOB) {
-                var unused = job.trigger();
+                var _ = job.trigger();
             }
             begun.get();
             return this;

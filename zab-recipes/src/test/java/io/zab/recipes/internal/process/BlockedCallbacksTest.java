@@ -20,7 +20,7 @@ class BlockedCallbacksTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
     private final Level configured = logger.getLevel();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final CallbackPool pool = new CallbackPool(null, failure -> {}, () -> {}, () -> false);
+    private final CallbackPool pool = new CallbackPool(null, _ -> {}, () -> {}, () -> false);
     private final CompletableFuture<Thread> entered = new CompletableFuture<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private long now = System.nanoTime();

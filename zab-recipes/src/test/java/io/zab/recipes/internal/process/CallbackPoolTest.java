@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Timeout;
 class CallbackPoolTest {
     private final AtomicInteger wakeUps = new AtomicInteger();
     private volatile boolean holdsMonitor;
-    private final CallbackPool pool =
-            new CallbackPool(null, failure -> {}, wakeUps::incrementAndGet, () -> holdsMonitor);
+    private final CallbackPool pool = new CallbackPool(null, _ -> {}, wakeUps::incrementAndGet, () -> holdsMonitor);
     private long ahead;
 
     @AfterEach

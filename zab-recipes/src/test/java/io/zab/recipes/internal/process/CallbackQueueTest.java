@@ -41,7 +41,7 @@ class CallbackQueueTest {
             CountDownLatch running = new CountDownLatch(THREADS);
             wakeups.defer(0);
             for (int i = 0; i < THREADS; i++) {
-                var unused = pool.submit(() -> {
+                var _ = pool.submit(() -> {
                     running.countDown();
                     return running.await(1, TimeUnit.MINUTES);
                 });

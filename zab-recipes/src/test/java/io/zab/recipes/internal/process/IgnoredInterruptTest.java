@@ -60,10 +60,10 @@ class IgnoredInterruptTest {
             Coordination zab = cluster.get(1);
             WorkQueue<String> queue = zab.queue("mail", Codec.strings());
             queue.offer("message").get();
-            queue.consume(1, delivery -> ignoreInterrupts());
-            zab.job("report", Schedule.fixedDelay(Duration.ofDays(1))).run(run -> ignoreInterrupts());
-            zab.election("lost").run(hold -> ignoreInterrupts());
-            zab.election("obedient").run(hold -> {
+            queue.consume(1, _ -> ignoreInterrupts());
+            zab.job("report", Schedule.fixedDelay(Duration.ofDays(1))).run(_ -> ignoreInterrupts());
+            zab.election("lost").run(_ -> ignoreInterrupts());
+            zab.election("obedient").run(_ -> {
                 begun.release();
                 mayReturn.get();
             });
@@ -72,7 +72,7 @@ class IgnoredInterruptTest {
 
             process.runLocked(() -> process.session().abandon("the test ended it"));
             begun.acquire(); // The obedient task leads again.
-            Candidacy closed = zab.election("closed").run(hold -> ignoreInterrupts());
+            Candidacy closed = zab.election("closed").run(_ -> ignoreInterrupts());
             begun.acquire();
             closed.close();
 
@@ -81,10 +81,10 @@ class IgnoredInterruptTest {
             for (int i = 0; i < 20; i++) {
                 flood.offer("message").get();
             }
-            flood.consume(20, ConsumerOptions.defaults().handlerTimeout(Duration.ofSeconds(1)), delivery -> {
+            flood.consume(20, ConsumerOptions.defaults().handlerTimeout(Duration.ofSeconds(1)), _ -> {
                 try {
                     mayReturn.get();
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     flooded.release();
                     ignoreInterrupts();
                 }

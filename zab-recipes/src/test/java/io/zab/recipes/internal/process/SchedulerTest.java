@@ -26,7 +26,7 @@ class SchedulerTest {
 
         assertThat(ran).hasSize(5);
         assertThat(pause).isBetween(1L, Duration.ofMillis(1).toNanos());
-        IntStream.range(1, 20).forEach(slice -> process.poll());
+        IntStream.range(1, 20).forEach(_ -> process.poll());
         assertThat(ran).isEqualTo(IntStream.range(0, 100).boxed().toList());
     }
 }

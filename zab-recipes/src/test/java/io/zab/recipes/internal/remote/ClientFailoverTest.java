@@ -133,7 +133,7 @@ class ClientFailoverTest {
 
     @Test
     void serverWithManyClientsBatchesRenewalsButNotReads() {
-        IntStream.range(0, Gateway.BATCHING_CONNECTIONS).forEach(any -> cluster.connect(2, "any"));
+        IntStream.range(0, Gateway.BATCHING_CONNECTIONS).forEach(_ -> cluster.connect(2, "any"));
         var read = counter.get();
         cluster.run();
         assertThat(read).isCompleted();
@@ -144,7 +144,7 @@ class ClientFailoverTest {
         assertThat(status).isCompleted();
 
         List<Throwable> failures = new ArrayList<>();
-        client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (reached, failure) -> failures.add(failure));
+        client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (_, failure) -> failures.add(failure));
         cluster.run();
         assertThat(failures).isEmpty();
         cluster.advance(TWO_LEASES);
@@ -187,7 +187,7 @@ class ClientFailoverTest {
                         Records.encode(new ClientCommand.Forward(client.host.id(), 1, 99, 0, add)),
                         MountHost.Lane.DIRECT,
                         TWO_LEASES,
-                        (result, failure) -> {});
+                        (_, _) -> {});
         cluster.run();
         assertThat(cluster.await(counter.get())).isZero();
     }
@@ -197,7 +197,7 @@ class ClientFailoverTest {
         List<String> passed = new ArrayList<>();
         cluster.node(2).stalled = true;
         for (String name : List.of("first", "second")) {
-            client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (reached, failure) -> passed.add(name));
+            client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (_, _) -> passed.add(name));
             cluster.run();
         }
         cluster.node(2).completeReads();
@@ -332,7 +332,7 @@ class ClientFailoverTest {
     void largeMessagesArriveWithinTheWindowAndAcrossAMove() {
         WorkQueue<byte[]> queue = client.zab.queue("queue", Codec.bytes(), QueueOptions.defaults());
         var takes = IntStream.range(0, 10)
-                .mapToObj(any -> queue.take(TWO_LEASES, TWO_LEASES))
+                .mapToObj(_ -> queue.take(TWO_LEASES, TWO_LEASES))
                 .toList();
         cluster.run();
         client.wire.up().held = true;

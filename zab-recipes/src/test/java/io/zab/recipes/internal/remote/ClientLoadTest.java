@@ -39,7 +39,7 @@ class ClientLoadTest {
 
     private List<CompletableFuture<Long>> writeToStalledServer(int clients, int writesEach, int bytes) {
         var writers = IntStream.range(0, clients)
-                .mapToObj(any -> cluster.connect(3, "shop"))
+                .mapToObj(_ -> cluster.connect(3, "shop"))
                 .toList();
         cluster.advance(Duration.ofMillis(600));
         cluster.node(3).stalled = true;
@@ -71,7 +71,7 @@ class ClientLoadTest {
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
                 .hasSize(2)
                 .allSatisfy(write -> assertThat(
-                                write.handle((result, failure) -> failure).join())
+                                write.handle((_, failure) -> failure).join())
                         .isInstanceOf(OverloadedException.class));
         assertThat(cluster.await(cluster.connect(3, "shop").zab.config().put("shop:k", new byte[250_000])))
                 .isPositive();
@@ -82,7 +82,7 @@ class ClientLoadTest {
     void closeEndsAWriteThatWaitsForRoom() throws Exception {
         RemoteHost host = new RemoteHost(
                 cluster.node(1),
-                listener -> new Pipe("silent"),
+                _ -> new Pipe("silent"),
                 new ClientSettings(() -> "any", new UUID(0, 0), 0, HOUR, HOUR, true, ""));
         host.start();
         byte[] record = new byte[(1 << 20) - 1];
@@ -106,11 +106,11 @@ class ClientLoadTest {
         ScriptedClient client = cluster.connect(2, "any");
         WorkQueue<byte[]> queue = client.zab.queue("q", Codec.bytes(), QueueOptions.defaults());
         var takes =
-                IntStream.range(0, 200).mapToObj(any -> queue.take(HOUR, HOUR)).toList();
+                IntStream.range(0, 200).mapToObj(_ -> queue.take(HOUR, HOUR)).toList();
         cluster.run();
         client.wire.down().held = true;
         WorkQueue<byte[]> producer = cluster.zab(1).queue("q", Codec.bytes(), QueueOptions.defaults());
-        takes.forEach(take -> cluster.await(producer.offer(new byte[4000])));
+        takes.forEach(_ -> cluster.await(producer.offer(new byte[4000])));
         assertThat(client.wire.down().queuedBytes()).isLessThan(300_000);
         takes.forEach(
                 take -> assertThat(cluster.await(take).orElseThrow().value()).hasSize(4000));

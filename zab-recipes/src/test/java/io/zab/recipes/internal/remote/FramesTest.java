@@ -47,7 +47,7 @@ class FramesTest {
     static List<String> describeProtocol() {
         Set<String> enums = new TreeSet<>();
         List<String> lines = new ArrayList<>();
-        samples((type, component) -> {
+        samples((type, _) -> {
                     if (type.isEnum()) {
                         enums.add(type.getSimpleName() + " " + Arrays.toString(type.getEnumConstants()));
                     }
@@ -67,7 +67,7 @@ class FramesTest {
             }
         }
         assertThat(describeProtocol()).containsExactlyInAnyOrderElementsOf(stored);
-        for (byte[] frame : samples((type, component) -> null).values()) {
+        for (byte[] frame : samples((_, _) -> null).values()) {
             assertThat(Frames.encode(Frames.decode(frame))).isEqualTo(frame);
         }
     }
@@ -76,14 +76,14 @@ class FramesTest {
     void corruptFrameIsDecodedOrRejectedWithAnIOException() {
         Random random = new Random(1);
         int rejected = 0;
-        for (byte[] frame : samples((type, component) -> null).values()) {
+        for (byte[] frame : samples((_, _) -> null).values()) {
             for (int round = 0; round < 100; round++) {
                 byte[] corrupt =
                         Arrays.copyOf(frame, round % 5 == 0 ? 1 + random.nextInt(frame.length + 4) : frame.length);
                 corrupt[random.nextInt(corrupt.length)] = (byte) (round % 3 == 0 ? 0x7f : random.nextInt());
                 try {
                     assertThat(Frames.decode(corrupt)).isNotNull();
-                } catch (IOException e) {
+                } catch (IOException _) {
                     rejected++;
                 }
             }

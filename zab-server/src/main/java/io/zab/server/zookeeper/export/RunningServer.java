@@ -29,7 +29,7 @@ final class RunningServer {
             return ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
                     .filter(process -> !process.equals(ProcessHandle.current()))
                     .filter(process -> process.info().commandLine().orElse("").contains("-Dzookeeper.log."));
-        } catch (IOException | NumberFormatException e) {
+        } catch (IOException | NumberFormatException _) {
             return Optional.empty();
         }
     }
@@ -42,7 +42,7 @@ final class RunningServer {
                 }
             }
             return Optional.empty();
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException _) {
             // This is not Linux.
             return Optional.empty();
         }
@@ -59,7 +59,7 @@ final class RunningServer {
                 }
             }
             return false;
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException _) {
             // The process has ended or belongs to another user.
             return false;
         }
@@ -72,7 +72,7 @@ final class RunningServer {
                     && String.valueOf(file.getFileName()).startsWith("log.")
                     && Files.getPosixFilePermissions(descriptor, LinkOption.NOFOLLOW_LINKS)
                             .contains(PosixFilePermission.OWNER_WRITE);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The descriptor was closed meanwhile.
             return false;
         }

@@ -73,7 +73,7 @@ public final class SourceFiles {
                 for (TxnLogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                     last = entry.getHeader().getZxid();
                 }
-            } catch (ExportException corrupt) {
+            } catch (ExportException _) {
                 // A server with a corrupt log must be able to import another server's export.
                 last = Math.max(last, log.zxid());
             }
@@ -157,9 +157,9 @@ public final class SourceFiles {
         try {
             return Integer.parseInt(
                     Files.readString(file, StandardCharsets.ISO_8859_1).strip());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return 0;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw ExportException.corrupt(file + " does not hold a number");
         }
     }

@@ -72,7 +72,7 @@ final class TargetDirectory {
     private static void syncFolder(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             // Windows cannot open a directory.
         }
     }

@@ -131,7 +131,7 @@ final class TreeWalk {
     }
 
     private void note(String finding, String path) {
-        findings.merge(finding, new Affected(1, path), (old, one) -> new Affected(old.nodes() + 1, old.first()));
+        findings.merge(finding, new Affected(1, path), (old, _) -> new Affected(old.nodes() + 1, old.first()));
     }
 
     List<String> warnings() {

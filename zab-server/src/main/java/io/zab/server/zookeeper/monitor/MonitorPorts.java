@@ -68,7 +68,7 @@ public record MonitorPorts(
                     "GET",
                     "/metrics",
                     Need.NOTHING,
-                    (request, threads) -> answer(
+                    (_, threads) -> answer(
                             () -> PrometheusText.of(server.report("monitor").orElseThrow(), jvmInfo, meters.get()),
                             threads));
             serve("metricsProvider.httpPort", metrics, List.of(scrape), Gate.OPEN, runtime)
@@ -152,7 +152,7 @@ public record MonitorPorts(
             String unknown = "; " + key + " serves only " + routes.getFirst().path()
                     + ". For zab's commands, start the server with --http or ZAB_HTTP_ADDRESS, and use that port";
             http.serve(
-                    known.or((request, threads) -> CompletableFuture.completedFuture(
+                    known.or((request, _) -> CompletableFuture.completedFuture(
                             Response.error(404, "Unknown path " + request.path() + unknown))),
                     gate);
             LOG.info(

@@ -96,7 +96,7 @@ class ExportBackTest {
             expected = MigrationTest.describe(client, "/");
             node.admin().backup(backup, WAIT).join();
         });
-        withNode((node, client) -> seen = client.getSessionId());
+        withNode((_, client) -> seen = client.getSessionId());
     }
 
     private static CommandRun export(int status, Path from, Path out) throws Exception {
@@ -217,7 +217,7 @@ class ExportBackTest {
         assertThat(CommandRun.expect(ExitStatus.FAILED, "zookeeper", "export-back", "--from", backup, "--out", out)
                         .err())
                 .contains("extendedTypesEnabled");
-        withNode((node, client) ->
+        withNode((_, _) ->
                 assertThat(export(ExitStatus.DATA_UNUSABLE, source, out).err()).contains("in use"));
         assertThat(directory.toFile().list()).containsExactly("corrupt");
     }

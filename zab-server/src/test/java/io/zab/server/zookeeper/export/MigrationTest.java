@@ -175,7 +175,7 @@ class MigrationTest {
 
     static void awaitDeleted(ZooKeeper client, String path) throws Exception {
         CountDownLatch deleted = new CountDownLatch(1);
-        Watcher watcher = event -> deleted.countDown();
+        Watcher watcher = _ -> deleted.countDown();
         if (client.exists(path, watcher) != null) {
             assertThat(deleted.await(60, TimeUnit.SECONDS)).as(path).isTrue();
         }

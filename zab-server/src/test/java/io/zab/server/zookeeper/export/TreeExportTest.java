@@ -296,7 +296,7 @@ class TreeExportTest {
                         .zxid())
                 .isEqualTo(LAST_ZXID - 2);
         Files.delete(out);
-        edit(LAST_LOG, bytes -> new byte[0]);
+        edit(LAST_LOG, _ -> new byte[0]);
         assertRefused(LAST_LOG + " is truncated");
     }
 

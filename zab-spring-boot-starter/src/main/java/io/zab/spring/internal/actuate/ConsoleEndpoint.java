@@ -54,7 +54,7 @@ public final class ConsoleEndpoint {
             @Nullable String after,
             @Nullable Integer max,
             @Nullable Long id) {
-        return Responses.await(null, unused -> {
+        return Responses.await(null, _ -> {
             Listings.Query query = new Listings.Query(
                     Objects.toString(name, ""),
                     Objects.toString(filter, ""),
@@ -86,7 +86,7 @@ public final class ConsoleEndpoint {
         String target = Objects.toString(name, "");
         return Responses.await(
                 null,
-                unused -> operations
+                _ -> operations
                         .perform(
                                 OperatorAction.named(what),
                                 target,
@@ -103,7 +103,7 @@ public final class ConsoleEndpoint {
             @Selector String what, @Selector String kind, @Nullable String name, @Nullable String prefix) {
         return Responses.await(
                 null,
-                unused -> new Listings(zab, options.showValues)
+                _ -> new Listings(zab, options.showValues)
                         .preview(selection(what, kind, name, prefix), Runnable::run)
                         .thenApply(LinkedHashMap::new));
     }
@@ -125,7 +125,7 @@ public final class ConsoleEndpoint {
         Operations operations = new Operations(zab, Responses.actor(security));
         return Responses.await(
                 null,
-                unused -> operations
+                _ -> operations
                         .purge(selection(what, kind, name, prefix), seen == null ? Operations.ABSENT : seen)
                         .thenApply(count -> Map.of("count", count)));
     }

@@ -94,7 +94,7 @@ public final class MembersEndpoint {
                     leader.ifPresent(id -> body.put("leader", id.value()));
                     return body;
                 });
-            case "finish-upgrade" -> operations.finishUpgrade(deadline).thenApply(pending -> members());
+            case "finish-upgrade" -> operations.finishUpgrade(deadline).thenApply(_ -> members());
             default ->
                 throw new IllegalArgumentException(
                         "There is no action \"" + action + "\". Use leader, snapshot or finish-upgrade");

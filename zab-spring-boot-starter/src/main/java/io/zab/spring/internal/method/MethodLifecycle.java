@@ -153,7 +153,7 @@ public final class MethodLifecycle
         synchronized (this) {
             closing = true;
             running = true; // Spring must call stop() also if the context was stopped before.
-            var unused = beginStop();
+            var _ = beginStop();
         }
         Duration timeout = MethodCalls.shutdownTimeout(context.getEnvironment());
         // The engine is absent if a test has replaced the bean with a mock.

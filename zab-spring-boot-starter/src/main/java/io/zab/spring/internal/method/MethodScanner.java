@@ -76,7 +76,7 @@ final class MethodScanner {
                     name,
                     type,
                     ZabListener.class,
-                    (method, found, position) -> ListenerMethods.bind(method, found, zab, calls));
+                    (method, found, _) -> ListenerMethods.bind(method, found, zab, calls));
         }
     }
 

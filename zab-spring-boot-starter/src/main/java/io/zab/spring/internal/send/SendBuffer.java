@@ -273,7 +273,7 @@ public final class SendBuffer implements AutoCloseable {
                 .filter(offer -> unconsumed.contains(offer.queue()))
                 .toList();
         if (queues.size() > 1 && !staying.isEmpty()) {
-            var unused = awaitCapacity(staying);
+            var _ = awaitCapacity(staying);
         }
         committing.addAll(staying);
     }
@@ -425,8 +425,7 @@ public final class SendBuffer implements AutoCloseable {
             }
         }
         if (!round.isEmpty()) {
-            var unused = CompletableFuture.allOf(
-                            round.stream().map(Attempt::outcome).toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(round.stream().map(Attempt::outcome).toArray(CompletableFuture<?>[]::new))
                     .thenRun(this::wakeSender);
         }
         if (System.nanoTime() - warnAt >= 0) {
@@ -539,7 +538,7 @@ public final class SendBuffer implements AutoCloseable {
         while (!met && System.nanoTime() - began < nanos) {
             try {
                 progress.awaitNanos(POLL_NANOS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted = true;
             }
             met = condition.getAsBoolean();

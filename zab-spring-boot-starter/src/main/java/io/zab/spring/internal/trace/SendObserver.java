@@ -44,7 +44,7 @@ public final class SendObserver {
 
     private Observation start(PreparedOffer offer) {
         Map<String, String> fields = new LinkedHashMap<>();
-        SenderContext<Map<String, String>> context = new SenderContext<>((carrier, name, value) -> {
+        SenderContext<Map<String, String>> context = new SenderContext<>((_, name, value) -> {
             if (value != null) {
                 fields.put(name, value);
             }

@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Test;
 class ResponsesTest {
     @Test
     void lostResultIsNotReportedAsNoChange() {
-        var response =
-                Responses.await(null, deadline -> CompletableFuture.failedFuture(new ResultLostException("lost")));
+        var response = Responses.await(null, _ -> CompletableFuture.failedFuture(new ResultLostException("lost")));
         assertThat(response.getStatus()).isEqualTo(504);
     }
 }

@@ -62,20 +62,20 @@ class OptionalDecoratorTest {
     @Test
     void taskDoesNotRunWithoutTheTransactionOfItsDecorator() {
         RuntimeException failure = new CannotCreateTransactionException("Thrown by the test");
-        assertThatThrownBy(() -> call(task -> () -> raise(failure))).isSameAs(failure);
+        assertThatThrownBy(() -> call(_ -> () -> raise(failure))).isSameAs(failure);
         assertThat(calls).hasValue(0);
     }
 
     @Test
     void taskRunsAlthoughTheDecoratorFindsNoTenantInTheDatabase() {
-        call(task -> raise(new EmptyResultDataAccessException(1)));
-        call(task -> () -> raise(new EmptyResultDataAccessException(1)));
+        call(_ -> raise(new EmptyResultDataAccessException(1)));
+        call(_ -> () -> raise(new EmptyResultDataAccessException(1)));
         assertThat(calls).hasValue(2);
     }
 
     @Test
     void taskRunsAlthoughTheDecoratorThrowsACheckedException() {
-        call(task -> () -> raise(new Exception("No tenant")));
+        call(_ -> () -> raise(new Exception("No tenant")));
         assertThat(calls).hasValue(1);
     }
 
@@ -97,7 +97,7 @@ class OptionalDecoratorTest {
     }
 
     private static void inTransaction(Runnable task) {
-        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(status -> task.run());
+        new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(_ -> task.run());
     }
 
     @SuppressWarnings("unchecked") // Kotlin and Lombok throw checked exceptions without declaring them.

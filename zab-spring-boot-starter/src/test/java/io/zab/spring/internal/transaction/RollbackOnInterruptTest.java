@@ -60,9 +60,9 @@ class RollbackOnInterruptTest {
         TransactionTemplate template = new TransactionTemplate(manager);
         template.setName(name);
         try {
-            template.executeWithoutResult(status -> work.run());
+            template.executeWithoutResult(_ -> work.run());
             return true;
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return false;
         }
     }

@@ -56,8 +56,8 @@ public final class SimDisk implements Disk {
     private boolean ignoresSyncs;
     private @Nullable String owner;
     private int process;
-    private Consumer<StorageMark> marks = mark -> {};
-    private Consumer<String> changes = what -> {};
+    private Consumer<StorageMark> marks = _ -> {};
+    private Consumer<String> changes = _ -> {};
 
     /**
      * @param description the name used in messages

@@ -91,7 +91,7 @@ final class SimInode {
      */
     void syncFailed(SplittableRandom random) {
         switch (random.nextInt(5)) {
-            case 0, 1 -> unsynced.removeIf(change -> random.nextBoolean());
+            case 0, 1 -> unsynced.removeIf(_ -> random.nextBoolean());
             case 2 -> unsynced.clear();
             case 3 -> loseUnsynced();
             default -> {

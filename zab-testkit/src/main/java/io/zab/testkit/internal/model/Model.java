@@ -377,7 +377,7 @@ public final class Model {
         try {
             mayRecover(peer, found, content);
             return true;
-        } catch (Violation violation) {
+        } catch (Violation _) {
             return false;
         }
     }

@@ -85,7 +85,7 @@ public final class Sightings {
 
     /** Records a new link, and the state that the remote process recovered. */
     void meets(ModelPeer by, Sender theirs, Opening found) {
-        BootId last = met.computeIfAbsent(by.id(), key -> new LinkedHashMap<>()).put(theirs.storage(), found.boot());
+        BootId last = met.computeIfAbsent(by.id(), _ -> new LinkedHashMap<>()).put(theirs.storage(), found.boot());
         Seen before = of(by, theirs.storage());
         boolean another = !found.boot().equals(last);
         if (another && before.isMoreThan(found.promise(), found.last())) {
@@ -117,7 +117,7 @@ public final class Sightings {
     }
 
     private void put(ModelPeer by, StorageId storage, Seen what) {
-        seen.computeIfAbsent(by.id(), key -> new LinkedHashMap<>()).put(storage, what);
+        seen.computeIfAbsent(by.id(), _ -> new LinkedHashMap<>()).put(storage, what);
     }
 
     /** Undoes the observation from a message that was dropped. */

@@ -187,7 +187,7 @@ public final class Shrinker {
         TreeMap<String, Set<String>> kinds = new TreeMap<>();
         for (Decision decision : best.decisions()) {
             String kind = decision.id().startsWith("t") ? decision.what() : "targeted";
-            kinds.computeIfAbsent(kind, key -> new TreeSet<>()).add(decision.id());
+            kinds.computeIfAbsent(kind, _ -> new TreeSet<>()).add(decision.id());
         }
         for (Set<String> kind : kinds.values()) {
             Set<String> others = injectedFaults();

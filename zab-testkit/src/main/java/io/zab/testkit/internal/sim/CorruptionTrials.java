@@ -77,7 +77,7 @@ final class CorruptionTrials {
         Object found;
         try {
             found = reading.read();
-        } catch (IOException detected) {
+        } catch (IOException _) {
             return;
         }
         if (!found.equals(written)) {

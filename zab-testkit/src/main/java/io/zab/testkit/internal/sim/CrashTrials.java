@@ -59,7 +59,7 @@ final class CrashTrials {
         DiskTrigger moment = inProgress[peer];
         int during = moment == null ? 0 : 1 + moment.ordinal();
         String kind = kind(what);
-        int nth = times.computeIfAbsent(kind, any -> new int[1 + DiskTrigger.values().length])[during]++ + 1;
+        int nth = times.computeIfAbsent(kind, _ -> new int[1 + DiskTrigger.values().length])[during]++ + 1;
         boolean isRare =
                 what.startsWith("rename ") || (moment != null && moment.isRare() && moment != DiskTrigger.OPENED);
         // A separate random source per trial, so that omitting a fault changes few other trials.

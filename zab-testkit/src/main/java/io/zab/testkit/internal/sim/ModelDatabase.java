@@ -70,7 +70,7 @@ final class ModelDatabase implements Database {
         try {
             disk.operation("delete a database");
             disk.folders().all().remove(folder);
-        } catch (IOException injected) {
+        } catch (IOException _) {
             // A later start deletes it.
         }
     }

@@ -261,7 +261,7 @@ public final class Options {
         this.healsAll = setup.healsAll();
         SplittableRandom random = Randoms.of(seed, "options");
         this.seed = seed;
-        var unused = random.nextInt(PEERS.length); // The first value has chosen the cluster size.
+        var _ = random.nextInt(PEERS.length); // The first value has chosen the cluster size.
         this.layout = layout;
         this.peers = layout.size();
         SplittableRandom triggers = Randoms.of(seed, "aim");

@@ -111,7 +111,7 @@ final class PostCorruptionTrials {
         try {
             open(copy);
             return;
-        } catch (SimulatedCrash crash) {
+        } catch (SimulatedCrash _) {
             copy.powerLoss();
         }
         // If the corruption showed only after the crash, a normal recovery has already removed leftover files.

@@ -77,7 +77,7 @@ public final class ProcessHost {
             ByteBuffer numbered = ByteBuffer.allocate(Long.BYTES + payload.length)
                     .putLong(number)
                     .put(payload);
-            clients.submit(numbered.flip(), number, deadline(waitNanos), zxid -> applied.run())
+            clients.submit(numbered.flip(), number, deadline(waitNanos), _ -> applied.run())
                     .onFailure(failed);
         }
     }
@@ -91,7 +91,7 @@ public final class ProcessHost {
     public void read(long waitNanos, Runnable reached, Consumer<Outcome.Cause> failed) {
         if (!simulation.isSettled()) {
             process.clients()
-                    .read(0, null, deadline(waitNanos), zxid -> reached.run())
+                    .read(0, null, deadline(waitNanos), _ -> reached.run())
                     .onFailure(failed);
         }
     }

@@ -74,7 +74,7 @@ final class ReadLoad {
     /** Issues reads back to back, so that read rounds run as fast as the quorum responds. */
     private void readRepeatedly(SimProcess process) {
         if (on && !process.dead() && begun++ < options.reduction.readsMax()) {
-            process.clients().read(0, null, process.clock() + options.deadlineNanos, zxid -> readRepeatedly(process));
+            process.clients().read(0, null, process.clock() + options.deadlineNanos, _ -> readRepeatedly(process));
         }
     }
 

@@ -185,7 +185,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
                         && !environment.isApplyBusy(process)) {
                     take(waiting.remove());
                 }
-            } catch (ApplyFailure e) {
+            } catch (ApplyFailure _) {
                 if (unopened == null) {
                     process.stateMachineFailed();
                 } else {

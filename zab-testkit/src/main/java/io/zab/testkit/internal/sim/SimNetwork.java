@@ -378,7 +378,7 @@ final class SimNetwork {
             simulation.note(process.id(), from, flight.message, flight.hash);
             Message message = flight.message;
             Sender sender = flight.from.process.sender();
-            process.input(quorumPeers -> simulation.model().delivered(process.model(), sender, message));
+            process.input(_ -> simulation.model().delivered(process.model(), sender, message));
             process.message(other, link, message);
             Message again = options.stale == 0
                     ? null

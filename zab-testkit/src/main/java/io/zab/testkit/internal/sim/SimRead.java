@@ -11,7 +11,7 @@ public final class SimRead implements ReadRequest {
     private final ModelRead read;
     private final long deadlineNanos;
     private final Consumer<Zxid> client;
-    private Consumer<Outcome.Cause> onFailure = cause -> {};
+    private Consumer<Outcome.Cause> onFailure = _ -> {};
     private boolean done;
     private boolean ran;
     /** Whether it renews a lease. Only its read index is then linearizable, and not the state that it sees. */

@@ -13,7 +13,7 @@ public final class SimRequest implements WriteRequest {
     private final long deadlineNanos;
     private final long timeoutNanos;
     private final Consumer<Zxid> client;
-    private Consumer<Outcome> onFailure = outcome -> {};
+    private Consumer<Outcome> onFailure = _ -> {};
     private boolean done;
     private boolean applied;
 

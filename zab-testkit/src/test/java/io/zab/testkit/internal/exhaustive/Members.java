@@ -84,7 +84,7 @@ final class Members {
      * @param code a number that identifies {@code input}
      */
     Step step(int member, long code, Input input) {
-        return steps.computeIfAbsent(new StepKey(member, code), given -> compute(member, input));
+        return steps.computeIfAbsent(new StepKey(member, code), _ -> compute(member, input));
     }
 
     private Step compute(int number, Input input) {
@@ -97,7 +97,7 @@ final class Members {
         }
         Member.Done done = member.take();
         return new Step(
-                outputs.computeIfAbsent(new Output(member.id(), done.events(), failure), any -> outputs.size()),
+                outputs.computeIfAbsent(new Output(member.id(), done.events(), failure), _ -> outputs.size()),
                 failure == null ? after(number, input, member) : number,
                 done.events(),
                 done.events().stream().anyMatch(Event::isRemembered),

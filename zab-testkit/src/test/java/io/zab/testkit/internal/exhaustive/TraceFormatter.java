@@ -36,7 +36,7 @@ final class TraceFormatter {
         try {
             state = world.after(state, choice);
             result = shown(world.members().of(state[world.at().member(actor)]));
-        } catch (Violation violation) {
+        } catch (Violation _) {
             result = "violates an invariant";
         }
         if (number > 0) {

@@ -300,7 +300,7 @@ final class TransitionSystem {
 
     private void up(int[] state, int a, int b, Members.Facts theirs, long number) {
         Opening opening = Objects.requireNonNull(theirs.opening(), "a connected process has an opening");
-        long which = openings.computeIfAbsent(opening, any -> openings.size());
+        long which = openings.computeIfAbsent(opening, _ -> openings.size());
         step(state, a, 3L << 60 | which << 24 | number << 4 | b, new Input.LinkUp(PeerId.of(b), number, opening));
     }
 

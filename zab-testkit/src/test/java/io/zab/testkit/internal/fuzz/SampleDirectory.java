@@ -158,7 +158,7 @@ final class SampleDirectory {
         boolean usable;
         try {
             usable = Inspection.of(disk).isUsable();
-        } catch (DataDirectoryException newerFormat) {
+        } catch (DataDirectoryException _) {
             usable = false;
         }
         Recovered recovered;
@@ -175,7 +175,7 @@ final class SampleDirectory {
                 at = read.batches().get(read.batches().size() - 1).last();
             }
             assertThat(at).isEqualTo(recovered.range().last());
-        } catch (DataDirectoryException refused) {
+        } catch (DataDirectoryException _) {
             return false;
         }
         try (DiskStore again = open(disk)) {

@@ -103,7 +103,7 @@ final class BackupRollbackRun {
     }
 
     private @Nullable String round() throws IOException {
-        cluster.next((a, b) -> true, (from, to) -> true);
+        cluster.next((_, _) -> true, (_, _) -> true);
         String problem = null;
         for (int id = 1; id <= size && problem == null; id++) {
             problem = machine(id).isAlive() ? findContradiction(id) : null;

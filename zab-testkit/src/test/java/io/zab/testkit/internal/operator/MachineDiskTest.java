@@ -18,13 +18,13 @@ class MachineDiskTest {
 
     @Test
     void onlyADriveThatIgnoresSyncsLosesSyncedData() throws IOException {
-        assertThat(acceptedEpochsAfterCrashes(drive -> {})).containsOnly(PROMISE.epoch());
+        assertThat(acceptedEpochsAfterCrashes(_ -> {})).containsOnly(PROMISE.epoch());
         assertThat(acceptedEpochsAfterCrashes(MachineDisk::ignoreSyncs)).contains(0L, PROMISE.epoch());
     }
 
     @Test
     void movingFileByFileKeepsTheContents() throws IOException {
-        MachineDisk drive = crashedAfterAcceptingAnEpoch(1, any -> {});
+        MachineDisk drive = crashedAfterAcceptingAnEpoch(1, _ -> {});
         drive.moveFileByFile();
         assertThat(drive.openCopy().recovered().promise()).isEqualTo(PROMISE);
     }

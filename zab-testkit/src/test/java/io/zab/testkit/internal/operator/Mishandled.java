@@ -126,8 +126,7 @@ public final class Mishandled {
                     rounds.submit(spare());
                 }
                 rounds.next(
-                        (a, b) -> canConnect(a, b) && random.nextInt(dialling) == 0,
-                        (from, to) -> random.nextInt(3) > 0);
+                        (a, b) -> canConnect(a, b) && random.nextInt(dialling) == 0, (_, _) -> random.nextInt(3) > 0);
                 rounds.endStoppedProcesses();
             }
             healAndCheck();
@@ -239,7 +238,7 @@ public final class Mishandled {
                         rounds.start(machine);
                     }
                 }
-                rounds.next((a, b) -> true, (from, to) -> true);
+                rounds.next((_, _) -> true, (_, _) -> true);
                 rounds.endStoppedProcesses();
             }
             if (rounds.acceptedEpochs().equals(before)) {

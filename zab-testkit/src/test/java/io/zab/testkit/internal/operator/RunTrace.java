@@ -39,7 +39,7 @@ final class RunTrace {
     }
 
     void applied(int peer, Place place, long digest) {
-        if (digests.computeIfAbsent(place, first -> digest) != digest) {
+        if (digests.computeIfAbsent(place, _ -> digest) != digest) {
             throw Violation.of("S23", "peer %d applied %s after a different history from another peer", peer, place);
         }
     }

@@ -58,7 +58,7 @@ final class SlowDiscoveryFault {
                     drive(machine);
                 }
             }
-            rounds.next((a, b) -> a == leader || b == leader, (from, to) -> random.nextInt(3) > 0);
+            rounds.next((a, b) -> a == leader || b == leader, (_, _) -> random.nextInt(3) > 0);
             rounds.endStoppedProcesses();
             if (leader.role() == Role.LOOKING && leader.isIdle()) {
                 return;

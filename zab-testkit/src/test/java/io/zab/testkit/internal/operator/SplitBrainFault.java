@@ -66,7 +66,7 @@ final class SplitBrainFault {
             } else if (any.isAlive() && random.nextInt(round > whole - 6 ? 2 : 40) == 0) {
                 rounds.submit(any);
             }
-            rounds.next((a, b) -> together.contains(a) && together.contains(b), (from, to) -> random.nextInt(3) > 0);
+            rounds.next((a, b) -> together.contains(a) && together.contains(b), (_, _) -> random.nextInt(3) > 0);
             rounds.endStoppedProcesses();
         }
     }

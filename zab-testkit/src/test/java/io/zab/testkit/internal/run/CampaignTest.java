@@ -9,8 +9,8 @@ class CampaignTest {
     @Test
     void workerExceptionStopsTheCampaignAndReachesTheCaller() {
         Thread waits = Thread.currentThread();
-        Campaign campaign = new Campaign(
-                Worlds.OWN, Plan.of(1), Long.MAX_VALUE - 1, Duration.ofMinutes(1), (plan, world, failure) -> {
+        Campaign campaign =
+                new Campaign(Worlds.OWN, Plan.of(1), Long.MAX_VALUE - 1, Duration.ofMinutes(1), (_, _, _) -> {
                     if (Thread.currentThread() != waits) {
                         throw new IllegalStateException("thrown by a test");
                     }

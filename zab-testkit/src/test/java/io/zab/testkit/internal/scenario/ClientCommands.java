@@ -26,7 +26,7 @@ final class ClientCommands {
                 actor.id, process.incarnation(), process.clients().submitted());
         world.output.texts.put(number, text);
         ByteBuffer payload = ByteBuffer.allocate(Long.BYTES + bytes.length);
-        process.clients().submit(payload.putLong(number).put(bytes).flip(), number, deadline(words), zxid -> {});
+        process.clients().submit(payload.putLong(number).put(bytes).flip(), number, deadline(words), _ -> {});
     }
 
     void read(ScenarioPeer actor, CommandArguments words) {
@@ -37,7 +37,7 @@ final class ClientCommands {
                 Predicates.request(
                         actor.id, process.incarnation(), process.clients().reads()),
                 words.text(0));
-        process.clients().read(0, atLeast, deadline(words), zxid -> {});
+        process.clients().read(0, atLeast, deadline(words), _ -> {});
     }
 
     void transfer(ScenarioPeer actor, CommandArguments words) {

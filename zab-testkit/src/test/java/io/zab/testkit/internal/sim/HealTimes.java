@@ -25,7 +25,7 @@ public final class HealTimes {
                 + line("  with adequate timeouts", time -> !time.wasLed() && time.fits(), HealTime::led)
                 + line("  and all peers healed", time -> !time.wasLed() && time.fits() && time.all(), HealTime::led)
                 + line("  and a quorum healed", time -> !time.wasLed() && time.fits() && !time.all(), HealTime::led)
-                + line("idle", time -> true, HealTime::rested)
+                + line("idle", _ -> true, HealTime::rested)
                 + line("  with adequate timeouts", HealTime::fits, HealTime::rested);
     }
 

@@ -37,7 +37,7 @@ class OptionsTest {
         on.remove(Fault.HEAL); // HEAL is always enabled.
         on.remove(Fault.values()[Fault.HEAL.ordinal() + 1]);
         on.remove(Fault.values()[0]);
-        assertThat(on).allSatisfy((fault, seeds) -> assertThat(seeds).isBetween(SEEDS / 5, SEEDS * 3 / 10));
+        assertThat(on).allSatisfy((_, seeds) -> assertThat(seeds).isBetween(SEEDS / 5, SEEDS * 3 / 10));
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class Dialer implements AutoCloseable {
         }
 
         void begin(long round) {
-            var unusedRegistration = loop.register(channel);
+            var _ = loop.register(channel);
             // A lookup may start a thread, and the caller holds the monitor of its recipes.
             socket.runLocalStep(loop, () -> {
                 if (socket.isOpen()) {
@@ -110,7 +110,7 @@ public final class Dialer implements AutoCloseable {
         }
 
         private void resolve(long round) {
-            var unused = names.lookup(server.getHostString())
+            var _ = names.lookup(server.getHostString())
                     .whenCompleteAsync(
                             (addresses, failure) -> {
                                 if (ThreadLimit.isCause(failure)) {
@@ -126,7 +126,7 @@ public final class Dialer implements AutoCloseable {
         }
 
         private void connect(InetSocketAddress address) {
-            var unused = channel.connect(address).addListener(done -> {
+            var _ = channel.connect(address).addListener(done -> {
                 if (!done.isSuccess()) {
                     end("it cannot be reached (" + done.cause().getMessage()
                             + "). Check that a server has its client port there, and has a quorum");
@@ -139,7 +139,7 @@ public final class Dialer implements AutoCloseable {
         }
 
         private void greet() {
-            var unused = channel.writeAndFlush(Greeting.of(Greeting.CLIENT));
+            var _ = channel.writeAndFlush(Greeting.of(Greeting.CLIENT));
         }
 
         private void tryHandshake() {

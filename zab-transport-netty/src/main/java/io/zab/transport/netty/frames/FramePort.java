@@ -117,7 +117,7 @@ public final class FramePort implements AutoCloseable {
     /** A loop that is shut down while it runs a task leaves its channels open. */
     private void track(Channel channel) {
         channels.add(channel);
-        var unused = channel.closeFuture().addListener(done -> channels.remove(channel));
+        var _ = channel.closeFuture().addListener(_ -> channels.remove(channel));
     }
 
     /** Returns the address with its actual port. */
@@ -132,12 +132,12 @@ public final class FramePort implements AutoCloseable {
                     .next()
                     .drop();
         }
-        pending.computeIfAbsent(connection.source, any -> new LinkedHashSet<>()).add(connection);
+        pending.computeIfAbsent(connection.source, _ -> new LinkedHashSet<>()).add(connection);
         pendingCount++;
     }
 
     private void sweep() {
-        var unused = loop.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         long now = System.nanoTime();
         for (Pending connection : pending.values().stream().flatMap(Set::stream).toList()) {
             if (now - connection.since > PENDING_NANOS) {
@@ -146,7 +146,7 @@ public final class FramePort implements AutoCloseable {
         }
         acceptor.sweep();
         if (!acceptor.wantsConnections()) {
-            var unusedClose = listening.close();
+            var _ = listening.close();
         } else if (!listening.isOpen() && !closed.get()) {
             listenAgain();
         }
@@ -157,7 +157,7 @@ public final class FramePort implements AutoCloseable {
         ChannelFuture bound = bootstrap.bind(address);
         listening = bound.channel();
         track(listening);
-        var unused = bound.addListener(done -> {
+        var _ = bound.addListener(done -> {
             if (!done.isSuccess() && !rebindFailed) {
                 LOG.error(
                         "The port {} cannot listen again, and keeps trying: {}",
@@ -239,7 +239,7 @@ public final class FramePort implements AutoCloseable {
         }
 
         private void write(int word) {
-            var unused = channel.writeAndFlush(Greeting.of(word));
+            var _ = channel.writeAndFlush(Greeting.of(word));
         }
 
         @Override
@@ -260,7 +260,7 @@ public final class FramePort implements AutoCloseable {
         }
 
         private void forget() {
-            pending.computeIfPresent(source, (any, connections) -> {
+            pending.computeIfPresent(source, (_, connections) -> {
                 pendingCount -= connections.remove(this) ? 1 : 0;
                 return connections.isEmpty() ? null : connections;
             });

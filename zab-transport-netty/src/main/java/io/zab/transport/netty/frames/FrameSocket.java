@@ -62,7 +62,7 @@ public final class FrameSocket {
     private volatile byte @Nullable [] incoming;
     private final AtomicInteger localSteps = new AtomicInteger();
     private volatile int frameBytesMax;
-    private volatile LongConsumer onBuffered = bytes -> {};
+    private volatile LongConsumer onBuffered = _ -> {};
 
     // Confined to the event loop.
     private @Nullable Listener listener;
@@ -134,7 +134,7 @@ public final class FrameSocket {
         if (polls == 0) {
             localSteps.decrementAndGet();
         } else {
-            var unused = channel.eventLoop().schedule(() -> afterPolls(polls - 1), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = channel.eventLoop().schedule(() -> afterPolls(polls - 1), POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -188,7 +188,7 @@ public final class FrameSocket {
     private void execute(Runnable task) {
         try {
             channel.eventLoop().execute(task);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The loop has ended, and has closed its channels.
         }
     }
@@ -198,7 +198,7 @@ public final class FrameSocket {
         flushScheduled.set(false);
         try {
             while (listener != null && channel.isWritable() && !outbox.isEmpty() && !aborted) {
-                var unused = channel.writeAndFlush(nextPiece(), channel.voidPromise());
+                var _ = channel.writeAndFlush(nextPiece(), channel.voidPromise());
             }
         } catch (RuntimeException | Error e) {
             fail(e); // The stream must not continue after a gap.
@@ -275,7 +275,7 @@ public final class FrameSocket {
     /** Bypasses the TLS handler, which would wait for a peer that does not read. A cut frame is never delivered. */
     static void closeAtOnce(Channel channel) {
         ChannelHandlerContext first = channel.pipeline().firstContext();
-        var unused = first == null ? channel.close() : first.close();
+        var _ = first == null ? channel.close() : first.close();
     }
 
     /** Limits the handler's protocols. The owner of the connection has the handshake's timeout. */

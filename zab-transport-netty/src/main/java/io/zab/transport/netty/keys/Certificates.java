@@ -83,7 +83,7 @@ public final class Certificates {
         List<String> usages;
         try {
             usages = certificate.getExtendedKeyUsage();
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             usages = List.of();
         }
         if (usages == null || usages.contains(ANY_USAGE) || usages.containsAll(List.of(SERVER_AUTH, CLIENT_AUTH))) {
@@ -112,7 +112,7 @@ public final class Certificates {
     public static String fingerprint(X509Certificate certificate) {
         try {
             return sha256(certificate.getEncoded());
-        } catch (CertificateEncodingException e) {
+        } catch (CertificateEncodingException _) {
             return "unknown";
         }
     }

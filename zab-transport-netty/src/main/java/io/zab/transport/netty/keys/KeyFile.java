@@ -47,12 +47,12 @@ public final class KeyFile {
             try (InputStream in = Files.newInputStream(path)) {
                 bytes = in.readNBytes(BYTES_MAX + 1);
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new KeyException(name
                     + (Files.isSymbolicLink(path) ? " is a symbolic link to a missing file" : " does not exist")
                     + (path.isAbsolute() ? "" : " (looked for " + path.toAbsolutePath() + ")")
                     + ". Create the file or correct the path");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw new KeyException(name + " cannot be read: permission denied. Give the user "
                     + System.getProperty("user.name") + " read access to it");
         } catch (IOException e) {
@@ -89,7 +89,7 @@ public final class KeyFile {
         Set<PosixFilePermission> permissions;
         try {
             permissions = Files.getPosixFilePermissions(path);
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return List.of(); // The file system has no modes, or the file was just replaced.
         }
         if (!permissions.contains(PosixFilePermission.OTHERS_READ)) {

@@ -54,7 +54,7 @@ final class KeyStores {
             List<X509Certificate> certificates = Certificates.x509(Arrays.asList(chain));
             ChainChoice choice = new ChainChoice(certificates, List.of(), Instant.now());
             return OwnCertificate.match(new KeyPairCheck(), key, file, certificates, file, choice::forAuthorities);
-        } catch (UnrecoverableKeyException e) {
+        } catch (UnrecoverableKeyException _) {
             throw file.error("protects its private key with another password. Use one password for store and key");
         } catch (GeneralSecurityException e) {
             throw unreadable(file, e);

@@ -18,7 +18,7 @@ public final class PeerIdentity {
     public static final PeerIdentity URI_NAME = new PeerIdentity(null);
 
     /** Accepts any id, for a shared key. */
-    public static final PeerIdentity ANY = new PeerIdentity((certificate, hello) -> true);
+    public static final PeerIdentity ANY = new PeerIdentity((_, _) -> true);
 
     /** The tag of a URI among the subject alternative names. */
     private static final Integer URI_TAG = 6;
@@ -80,7 +80,7 @@ public final class PeerIdentity {
         Collection<List<?>> names;
         try {
             names = certificate.getSubjectAlternativeNames();
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return List.of();
         }
         return names == null

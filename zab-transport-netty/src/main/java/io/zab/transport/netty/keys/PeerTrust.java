@@ -97,9 +97,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
             parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
             parameters.setRevocationEnabled(false);
             parameters.setDate(Date.from(handshake));
-            var unused = CertPathBuilder.getInstance("PKIX").build(parameters);
+            var _ = CertPathBuilder.getInstance("PKIX").build(parameters);
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

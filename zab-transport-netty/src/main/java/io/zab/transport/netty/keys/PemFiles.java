@@ -133,7 +133,7 @@ public final class PemFiles {
     private static byte[] base64(Block block, KeyFile file) throws KeyException {
         try {
             return Base64.getDecoder().decode(BLANK.matcher(block.body).replaceAll(""));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw corrupt(block, file);
         }
     }
@@ -144,11 +144,11 @@ public final class PemFiles {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             try {
                 return Certificates.x509(factory.generateCertificates(new ByteArrayInputStream(der)));
-            } catch (CertificateException e) {
+            } catch (CertificateException _) {
                 // OpenSSL's TRUSTED CERTIFICATE has its trust settings after the certificate.
                 return Certificates.x509(List.of(factory.generateCertificate(new ByteArrayInputStream(der))));
             }
-        } catch (CertificateException | RuntimeException e) {
+        } catch (CertificateException | RuntimeException _) {
             return List.of();
         }
     }

@@ -60,9 +60,9 @@ final class PrivateKeys {
     /** Returns whether {@code der} is an encrypted PKCS#8 key. */
     static boolean isEncrypted(byte[] der) {
         try {
-            var unused = new EncryptedPrivateKeyInfo(der);
+            var _ = new EncryptedPrivateKeyInfo(der);
             return true;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // Some JDKs cannot parse the parameters of every PBES2 cipher.
             return HEX.formatHex(der, 0, Math.min(der.length, 20)).contains(PBES2);
         }
@@ -71,9 +71,9 @@ final class PrivateKeys {
     /** Returns whether this Java runtime can sign with the key. */
     static boolean canSign(PrivateKey key) {
         try {
-            var unused = sign(key);
+            var _ = sign(key);
             return true;
-        } catch (GeneralSecurityException | RuntimeException e) {
+        } catch (GeneralSecurityException | RuntimeException _) {
             return false;
         }
     }
@@ -85,7 +85,7 @@ final class PrivateKeys {
             signature.initVerify(publicKey);
             signature.update((byte) 0);
             return signature.verify(sign(key));
-        } catch (GeneralSecurityException | RuntimeException e) {
+        } catch (GeneralSecurityException | RuntimeException _) {
             return false; // The keys are of different types.
         }
     }
@@ -117,7 +117,7 @@ final class PrivateKeys {
     private static @Nullable PrivateKey pkcs8(String algorithm, byte[] der) {
         try {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
-        } catch (GeneralSecurityException | RuntimeException e) {
+        } catch (GeneralSecurityException | RuntimeException _) {
             return null;
         }
     }

@@ -86,7 +86,7 @@ public final class SharedKeyGenerator {
                 throw new IOException(keytool + " failed with status " + process.exitValue() + ": "
                         + ValueCodec.text(printed.strip()));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("Interrupted while waiting for " + keytool);
         } finally {
@@ -134,11 +134,11 @@ public final class SharedKeyGenerator {
                         : new FileAttribute<?>[0];
         try {
             return FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             throw exists(file);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new NoSuchFileException(file.toString(), null, "its directory does not exist. Create it first");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw new AccessDeniedException(file.toString(), null, "permission denied. Choose a writable directory");
         }
     }

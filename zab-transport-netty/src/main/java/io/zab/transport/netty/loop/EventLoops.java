@@ -107,7 +107,7 @@ public final class EventLoops {
         }
         for (EventLoop loop : ended.loops) {
             // The loop logs its own shutdown errors. Wait for its thread instead of this future.
-            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
         ending.removeIf(thread -> !thread.isAlive());
         ending.addAll(ended.threads);

@@ -44,8 +44,8 @@ public final class Libraries {
         try {
             // The newest method that the transport calls. Its presence is more reliable than the version files, which
             // a merged jar may take from an unrelated, shaded copy of Netty.
-            var unused = Bootstrap.class.getMethod("disableResolver");
-            var unusedPool = Buffers.pool();
+            var _ = Bootstrap.class.getMethod("disableResolver");
+            var _ = Buffers.pool();
         } catch (LinkageError | NoSuchMethodException e) {
             throw unusableNetty(e);
         }
@@ -57,7 +57,7 @@ public final class Libraries {
         try {
             // This also loads the wire classes before the first handshake's timer starts, which takes seconds under a
             // small CPU limit.
-            var unused = Wire.Frame.parseFrom(HelloCodec.encode(hello, 0).toByteArray());
+            var _ = Wire.Frame.parseFrom(HelloCodec.encode(hello, 0).toByteArray());
             loadFailoverClasses(hello);
         } catch (LinkageError | IOException | MalformedFrameException e) {
             throw unusableProtobuf(protobuf, e);
@@ -74,7 +74,7 @@ public final class Libraries {
         Message ack = new Message.AckEpoch(1, 1, range, Place.NONE, Place.NONE, List.of(seen));
         for (Message message : List.of(ack, new Message.Sync(1, 1, new SyncPlan.Diff(Zxid.NONE), null))) {
             byte[] bytes = MessageEncoder.encode(message).frame().build().toByteArray();
-            var unused = MessageDecoder.decode(hello.peer(), Wire.Frame.parseFrom(bytes), new byte[0]);
+            var _ = MessageDecoder.decode(hello.peer(), Wire.Frame.parseFrom(bytes), new byte[0]);
         }
     }
 
@@ -119,7 +119,7 @@ public final class Libraries {
         try {
             Class.forName("io.netty.channel.IoHandlerFactory", false, Libraries.class.getClassLoader());
             return true;
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return false;
         }
     }

@@ -35,7 +35,7 @@ public final class LibraryVersions {
         Properties properties = new Properties();
         try (InputStream in = openBeside(resource, "META-INF/io.netty.versions.properties")) {
             properties.load(in);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return; // The jar is absent or repackaged.
         }
         String version = properties.getProperty(artifact + ".version");
@@ -51,7 +51,7 @@ public final class LibraryVersions {
             return "com.google.protobuf".equals(manifest.getValue("Bundle-SymbolicName"))
                     ? manifest.getValue("Bundle-Version")
                     : null;
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return null;
         }
     }

@@ -98,7 +98,7 @@ public final class NameLookup {
         }
         if (ended != null) {
             ended.shutdownNow();
-            var unused = Waiting.uninterruptibly(
+            var _ = Waiting.uninterruptibly(
                     System.nanoTime() + CLOSE_NANOS, left -> ended.awaitTermination(left, TimeUnit.NANOSECONDS));
         }
     }

@@ -69,7 +69,7 @@ final class Netty41Loops {
                             EventLoopTaskQueueFactory.class,
                             EventLoopTaskQueueFactory.class);
             return constructor.trySetAccessible() ? constructor : null;
-        } catch (ClassNotFoundException | NoSuchMethodException e) {
+        } catch (ClassNotFoundException | NoSuchMethodException _) {
             return null;
         }
     }

@@ -60,7 +60,7 @@ public final class PrincipalNames {
         Pattern from = Pattern.compile(Objects.requireNonNullElse(rule.group("from"), ""));
         String to = Objects.requireNonNullElse(rule.group("to"), "");
         boolean all = rule.group("all") != null;
-        return (parts, defaultRealm) -> {
+        return (parts, _) -> {
             if (parts.size() != size) {
                 return null;
             }

@@ -71,7 +71,7 @@ final class Connections {
         toResume.remove(connection);
         forTick.remove(connection);
         perAddress.computeIfPresent(
-                connection.channel.remoteAddress().getAddress(), (any, count) -> count == 1 ? null : count - 1);
+                connection.channel.remoteAddress().getAddress(), (_, count) -> count == 1 ? null : count - 1);
         closed.add(connection);
     }
 

@@ -111,7 +111,7 @@ public final class Inspection {
                 if (requests == null || !admit(path)) {
                     break;
                 }
-                all.computeIfAbsent(requests.session().id(), id -> new ArrayList<>())
+                all.computeIfAbsent(requests.session().id(), _ -> new ArrayList<>())
                         .add(path);
             }
         }
@@ -122,7 +122,7 @@ public final class Inspection {
         Map<String, List<Long>> all = new LinkedHashMap<>();
         watchesBySession()
                 .forEach((session, paths) -> paths.forEach(path ->
-                        all.computeIfAbsent(path, any -> new ArrayList<>(1)).add(session)));
+                        all.computeIfAbsent(path, _ -> new ArrayList<>(1)).add(session)));
         return all;
     }
 
@@ -133,7 +133,7 @@ public final class Inspection {
                 if (!admit(path.key())) {
                     return all;
                 }
-                all.computeIfAbsent(session.key(), id -> new ArrayList<>()).add(path.key());
+                all.computeIfAbsent(session.key(), _ -> new ArrayList<>()).add(path.key());
             }
         }
         return all;

@@ -76,7 +76,7 @@ final class Output {
         out.limit(start + frameBytesMax);
         try {
             frame.writeTo(out.writeInt(0));
-        } catch (JuteWriter.LimitException e) {
+        } catch (JuteWriter.LimitException _) {
             seal(start);
             out.release();
             droppedBytes += frameBytesMax;

@@ -90,7 +90,7 @@ final class Watches {
         if (connection.isClosed()) {
             return;
         }
-        @Nullable Watch[] firsts = byPath.computeIfAbsent(path, absent -> new Watch[KINDS]);
+        @Nullable Watch[] firsts = byPath.computeIfAbsent(path, _ -> new Watch[KINDS]);
         Watch any = anyOf(firsts);
         Watch watch = new Watch(connection, any == null ? path : any.path, kind);
         watch.next = firsts[slotOf(kind)];
@@ -136,7 +136,7 @@ final class Watches {
     /** Leaves the watch's own links as they are, so that a loop can continue from it. */
     private void remove(Watch watch) {
         if (watch.kind == RECURSIVE) {
-            recursiveByLength.computeIfPresent(watch.path.length(), (any, left) -> left == 1 ? null : left - 1);
+            recursiveByLength.computeIfPresent(watch.path.length(), (_, left) -> left == 1 ? null : left - 1);
         }
         if (watch.next != null) {
             watch.next.previous = watch.previous;

@@ -88,7 +88,7 @@ public final class Importer {
             LOG.info("The ZooKeeper tree holds the import of {}, which has {} nodes", file.path(), file.nodes());
             onImported.run();
             imported = true;
-        } catch (InterruptedException | ClosedByInterruptException e) {
+        } catch (InterruptedException | ClosedByInterruptException _) {
             failure = new ZabException("The import of " + file.path()
                     + " was interrupted because the node stopped. It continues at the next start with this file");
         } catch (IOException | ZabException | IllegalArgumentException e) {

@@ -48,7 +48,7 @@ public record TreeFile(
     /** Reads the whole file, and throws if it is not an intact export. */
     public static TreeFile verify(Path path) throws IOException {
         try {
-            return read(path, (number, block) -> {});
+            return read(path, (_, _) -> {});
         } catch (InterruptedException e) {
             throw new AssertionError("the block reader does not wait", e);
         }

@@ -27,7 +27,7 @@ final class DirectorySizes {
     Sizes get() {
         if (measuring == null || (!measuring.isAlive() && System.nanoTime() - startedAt >= INTERVAL_NANOS)) {
             startedAt = System.nanoTime();
-            var unused = ThreadLimit.tryStart(this::measureInBackground);
+            var _ = ThreadLimit.tryStart(this::measureInBackground);
         }
         return last;
     }
@@ -37,7 +37,7 @@ final class DirectorySizes {
         measuring.start();
         try {
             measuring.join(WAIT_MILLIS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

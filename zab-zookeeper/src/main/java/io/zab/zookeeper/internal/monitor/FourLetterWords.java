@@ -146,7 +146,7 @@ public final class FourLetterWords implements FourLetterHandler {
         if (!reports.isStandalone()) {
             Map<Integer, String> voters = reports.voters();
             // Elections use the same port as the log.
-            voters.replaceAll((id, address) -> address + address.substring(address.lastIndexOf(':')));
+            voters.replaceAll((_, address) -> address + address.substring(address.lastIndexOf(':')));
             text.append("membership: \n").append(lines(voters, "server.", "=", ":participant"));
         }
         return text.toString();

@@ -117,7 +117,7 @@ final class Metrics implements MetricsListener {
                 values.put("max_file_descriptor_count", system.getMaxFileDescriptorCount());
                 values.put("open_file_descriptor_count", system.getOpenFileDescriptorCount());
             }
-        } catch (LinkageError | InternalError | NullPointerException e) {
+        } catch (LinkageError | InternalError | NullPointerException _) {
             // The runtime lacks jdk.management, has no descriptor left for counting, or cannot parse its cgroups.
         }
     }

@@ -47,7 +47,7 @@ public final class KerberosService {
     private static String defaultRealm() {
         try {
             return new KerberosPrincipal("anyone").getRealm();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return "";
         }
     }

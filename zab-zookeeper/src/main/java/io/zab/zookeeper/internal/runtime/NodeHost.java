@@ -157,14 +157,14 @@ final class NodeHost implements Host {
         CompletableFuture<?> future = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.BUFFERED);
         // Another thread may have taken the last permit. The node reports that before propose returns.
         if (future.isCompletedExceptionally()) {
-            Throwable refusal = future.handle((result, failure) -> failure).getNow(null);
+            Throwable refusal = future.handle((_, failure) -> failure).getNow(null);
             diskLow = refusal instanceof StorageLowException;
             if (diskLow || refusal instanceof OverloadedException) {
                 return false;
             }
         }
         buffered = true;
-        var unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((_, failure) -> {
             if (failure != null) {
                 inbox.addTask(() -> failed.accept(outcomeOf(failure)));
             } else {
@@ -200,14 +200,14 @@ final class NodeHost implements Host {
 
     @Override
     public void control(byte[] command, Consumer<Outcome> done) {
-        var unused = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.CONTROL)
-                .whenComplete((result, failure) -> inbox.addTask(() -> done.accept(outcomeOf(failure))));
+        var _ = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.CONTROL)
+                .whenComplete((_, failure) -> inbox.addTask(() -> done.accept(outcomeOf(failure))));
     }
 
     @Override
     public void readBarrier(long deadlineNanos, Consumer<Boolean> done) {
-        var unused = node.readBarrier(Duration.ofNanos(deadlineNanos), MountHost.Lane.CONTROL)
-                .whenComplete((zxid, failure) -> inbox.addTask(() -> done.accept(failure == null)));
+        var _ = node.readBarrier(Duration.ofNanos(deadlineNanos), MountHost.Lane.CONTROL)
+                .whenComplete((_, failure) -> inbox.addTask(() -> done.accept(failure == null)));
     }
 
     private static Outcome outcomeOf(@Nullable Throwable failure) {

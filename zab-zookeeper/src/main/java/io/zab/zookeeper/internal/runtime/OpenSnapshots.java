@@ -88,7 +88,7 @@ final class OpenSnapshots {
                     // A stuck snapshot must not stop the node.
                     open.remove(oldest);
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
             }

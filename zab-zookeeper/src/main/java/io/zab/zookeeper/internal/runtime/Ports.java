@@ -99,7 +99,7 @@ final class Ports {
                     bound.cause());
         }
         if (secure != null) {
-            var unused = loop.group()
+            var _ = loop.group()
                     .scheduleWithFixedDelay(
                             () -> checkCertificate(secure),
                             CERTIFICATE_CHECK_SECONDS,
@@ -139,21 +139,21 @@ final class Ports {
     /** Returns false if the port is full, and then closes the socket. */
     private boolean admit(SocketChannel socket, Semaphore capacity) {
         if (capacity.tryAcquire()) {
-            var unused = socket.closeFuture().addListener(closed -> capacity.release());
+            var _ = socket.closeFuture().addListener(_ -> capacity.release());
             return true;
         }
         loop.frontend()
                 .warn("Closed the ZooKeeper connection from " + socket.remoteAddress()
                         + " because the port already has " + connectionsMax
                         + " connections. Raise connectionsPerPortMax (maxCnxns)");
-        var unused = socket.close();
+        var _ = socket.close();
         return false;
     }
 
     private void accept(SocketChannel socket, ClientPorts.@Nullable Secure secure, boolean plaintext) {
         InetSocketAddress remote = socket.remoteAddress();
         if (remote == null) {
-            var unused = socket.close();
+            var _ = socket.close();
             return;
         }
         SocketHandler handler = new SocketHandler(loop, socket, remote);
@@ -186,7 +186,7 @@ final class Ports {
             loop.frontend()
                     .warn("Closed the ZooKeeper connection from " + handler.remoteAddress()
                             + " because the SSLContext is unusable: " + e);
-            var unused = socket.close();
+            var _ = socket.close();
             return false;
         }
         // A closed connection must free its unsent bytes, also if the client does not read.

@@ -68,10 +68,10 @@ final class ServerLoop {
                 node.fail(new IllegalStateException("the ZooKeeper server's thread has ended"));
             }
         });
-        var unused = scheduleTick(timing.tick());
+        var _ = scheduleTick(timing.tick());
         long reap = Math.max(TimeUnit.MILLISECONDS.toNanos(1), timing.reap());
         if (reap < timing.tick()) {
-            var unusedReaps = loop.scheduleWithFixedDelay(essential(this::reap), reap, reap, TimeUnit.NANOSECONDS);
+            var _ = loop.scheduleWithFixedDelay(essential(this::reap), reap, reap, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -84,7 +84,7 @@ final class ServerLoop {
             }
             node.limitLeaderSilence(Duration.ofNanos(timing.leaderSilenceMax(TimeUnit.MILLISECONDS.toNanos(shortest))));
         };
-        var unused = loop.scheduleWithFixedDelay(
+        var _ = loop.scheduleWithFixedDelay(
                 essential(() -> guarded(update)), 0, timing.election(), TimeUnit.NANOSECONDS);
     }
 
@@ -104,7 +104,7 @@ final class ServerLoop {
     /** Makes {@link #stop} close a new listener or socket. Only the server's thread may call it. */
     void own(Channel channel) {
         channels.add(channel);
-        channel.closeFuture().addListener(done -> channels.remove(channel));
+        channel.closeFuture().addListener(_ -> channels.remove(channel));
         if (stopped) {
             closeChannels();
         }
@@ -122,7 +122,7 @@ final class ServerLoop {
         if (frontend.isIdle()) {
             idleTick = scheduleTick(timing.idleTick());
         } else {
-            var unused = scheduleTick(timing.tick());
+            var _ = scheduleTick(timing.tick());
         }
     }
 
@@ -185,14 +185,14 @@ final class ServerLoop {
     void flush() {
         guarded(() -> {
             if (idleTick != null) {
-                var unused = scheduleTick(timing.tick());
+                var _ = scheduleTick(timing.tick());
                 idleTick.cancel(false);
                 idleTick = null;
             }
             if ((frontend.flush() || inboxNanos >= INBOX_NANOS) && !resumeQueued) {
                 resumeQueued = true;
                 // A scheduled task runs after the loop has polled the other sockets.
-                var unused = loop.schedule(essential(this::resume), 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(essential(this::resume), 0, TimeUnit.NANOSECONDS);
             }
             inbox.setWatched(frontend.hasWatches());
             host.flush();
@@ -241,7 +241,7 @@ final class ServerLoop {
     private void execute(Runnable task) {
         try {
             loop.execute(essential(task));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("The ZooKeeper server has stopped, and drops a task");
         } catch (OutOfMemoryError e) {
             node.fail(e);
@@ -288,20 +288,20 @@ final class ServerLoop {
                     shutDown();
                 }
             });
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
+        } catch (RejectedExecutionException | OutOfMemoryError _) {
             shutDown();
         }
     }
 
     private void shutDown() {
-        var unused = group.shutdownGracefully(0, WAIT_SECONDS, TimeUnit.SECONDS);
+        var _ = group.shutdownGracefully(0, WAIT_SECONDS, TimeUnit.SECONDS);
     }
 
     private void closeChannels() {
         for (Channel channel : List.copyOf(channels)) {
             // This bypasses the TLS handler, which would wait for a blocked socket.
             ChannelHandlerContext first = channel.pipeline().firstContext();
-            var unused = first == null ? channel.close() : first.close();
+            var _ = first == null ? channel.close() : first.close();
         }
     }
 

@@ -149,7 +149,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
             return tls == null
                     ? null
                     : tls.engine().getSession().getPeerPrincipal().getName();
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             return null;
         }
     }
@@ -181,6 +181,6 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
 
     @Override
     public void close() {
-        var unused = socket.close();
+        var _ = socket.close();
     }
 }

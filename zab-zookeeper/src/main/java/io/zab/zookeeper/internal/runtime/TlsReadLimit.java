@@ -22,7 +22,7 @@ final class TlsReadLimit extends ChannelDuplexHandler {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        var unused = handshake.addListener(done -> {
+        var _ = handshake.addListener(done -> {
             if (done.isSuccess() && !context.isRemoved()) {
                 context.pipeline().remove(this);
                 if (bytes > BYTES_MAX) {

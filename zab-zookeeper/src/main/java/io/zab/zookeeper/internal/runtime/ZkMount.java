@@ -317,7 +317,7 @@ public final class ZkMount implements MountListener, SizedState, TypedStateMachi
             try {
                 started.node().awaitReady(last ? left : SUSPENSION_POLL);
                 return;
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 String reason = started.node().status().notReadyReason();
                 if (last && reason != null) {
                     throw new TimeoutException("The node is not ready after " + timeout.toMillis() + " ms: " + reason);

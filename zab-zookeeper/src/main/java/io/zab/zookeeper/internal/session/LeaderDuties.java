@@ -141,8 +141,7 @@ public final class LeaderDuties {
                         owner.peer(),
                         session.timeoutMillis());
                 Command expire = new Command.Expire(current.epoch, id, session.generation(), owner.suspicion());
-                outbox.sendInBackground(
-                        () -> current.equals(term) ? expire : null, outcome -> current.expiring.remove(id));
+                outbox.sendInBackground(() -> current.equals(term) ? expire : null, _ -> current.expiring.remove(id));
             }
         }
     }

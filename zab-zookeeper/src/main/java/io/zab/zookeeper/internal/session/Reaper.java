@@ -44,7 +44,7 @@ final class Reaper {
             }
             if (Objects.requireNonNull(tree.find(path)).isReapable(wallMillis)) {
                 inFlight++;
-                outbox.sendInBackground(() -> new Command.Reap(path), outcome -> inFlight--);
+                outbox.sendInBackground(() -> new Command.Reap(path), _ -> inFlight--);
             }
         }
     }

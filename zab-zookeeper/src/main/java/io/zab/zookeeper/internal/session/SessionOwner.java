@@ -303,6 +303,6 @@ public final class SessionOwner {
         Command expire = new Command.Expire(epoch, session.id(), session.generation(), 0);
         session.expiring = true;
         outbox.sendInBackground(
-                () -> session.equals(owned.get(session.id())) ? expire : null, outcome -> session.expiring = false);
+                () -> session.equals(owned.get(session.id())) ? expire : null, _ -> session.expiring = false);
     }
 }

@@ -34,7 +34,7 @@ final class Transitions {
         boolean activating = isActivating(state);
         if (!upgrading && host.activeVersion() > state.version()) {
             upgrading = true;
-            outbox.sendNow(new Command.Upgrade(host.activeVersion()), outcome -> upgrading = false);
+            outbox.sendNow(new Command.Upgrade(host.activeVersion()), _ -> upgrading = false);
         }
         if (closing == 0 && host.restoredFrom() != 0) {
             closeSessions(state, state.imports().zxidBase() + host.restoredFrom());
@@ -76,6 +76,6 @@ final class Transitions {
 
     private void close(long session, long generation) {
         closing++;
-        outbox.sendInBackground(() -> new Command.Close(session, generation, 0), outcome -> closing--);
+        outbox.sendInBackground(() -> new Command.Close(session, generation, 0), _ -> closing--);
     }
 }

@@ -69,7 +69,7 @@ public record Imports(
                 }
                 tree = tree.put(next.path(), next.node());
             }
-        } catch (MalformedException e) {
+        } catch (MalformedException _) {
             return null;
         }
         return tree;

@@ -45,7 +45,7 @@ public final class ZkStateMachine {
         AppliedCommand applied;
         try {
             applied = apply(CommandFormat.decode(record), before, transaction);
-        } catch (MalformedException e) {
+        } catch (MalformedException _) {
             applied = AppliedCommand.of(before, null, Reply.failed(ErrorCode.MARSHALLING_ERROR));
         }
         state = applied.state();

@@ -5,7 +5,7 @@ public record Reply(ErrorCode error, Body body) {
     /** Writes the fields of a reply. */
     @FunctionalInterface
     public interface Body {
-        Body NONE = out -> {};
+        Body NONE = _ -> {};
 
         void writeTo(JuteWriter out);
     }

@@ -12,7 +12,7 @@ class FirstStartTest {
 
     private SessionOwner startAndActivateVersionOne() {
         node.activeVersion = 0;
-        SessionOwner owner = new Frontend(node, node.frontend.settings(), word -> null).owner();
+        SessionOwner owner = new Frontend(node, node.frontend.settings(), _ -> null).owner();
         node.elapse(5000);
         node.activeVersion = 1;
         assertThat(owner.prepareHandshake()).isFalse();

@@ -92,7 +92,7 @@ class TurnsTest {
     void largeRepliesAreSentOverSeveralTurnsAndBeforeTheConnectionCloses() {
         idle.call(set(2, "/a", "x".repeat(200_000)));
         node.manualTurns = true;
-        workers.forEach(worker -> worker.send(get(1, "/a", false), request(2, 999, out -> {})));
+        workers.forEach(worker -> worker.send(get(1, "/a", false), request(2, 999, _ -> {})));
         assertThat(workers.get(39).xids()).isEmpty();
 
         finishTurns();

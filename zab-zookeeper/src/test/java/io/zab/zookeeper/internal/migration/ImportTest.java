@@ -269,7 +269,7 @@ class ImportTest {
         MountHost host = (MountHost) Proxy.newProxyInstance(
                 MountHost.class.getClassLoader(),
                 new Class<?>[] {MountHost.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
+                (_, method, arguments) -> switch (method.getName()) {
                     case "payloadBytesMax" -> Integer.MAX_VALUE;
                     case "fail" -> reported.complete(arguments[0]);
                     default -> throw error;
@@ -326,7 +326,7 @@ class ImportTest {
 
     private static void awaitDeleted(ZooKeeper client, String path) throws Exception {
         CountDownLatch deleted = new CountDownLatch(1);
-        Watcher watcher = event -> deleted.countDown();
+        Watcher watcher = _ -> deleted.countDown();
         if (client.exists(path, watcher) != null) {
             assertThat(deleted.await(DEADLINE_MILLIS, TimeUnit.MILLISECONDS))
                     .as(path)
@@ -368,7 +368,7 @@ class ImportTest {
 
     private static ZooKeeper connect(ZkServer server) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper client = new ZooKeeper(address(server), DEADLINE_MILLIS, event -> connected.countDown());
+        ZooKeeper client = new ZooKeeper(address(server), DEADLINE_MILLIS, _ -> connected.countDown());
         assertThat(connected.await(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         return client;
     }

@@ -89,7 +89,7 @@ class FourLetterWordsTest {
 
     @Test
     void onlySrvrIsOnByDefault() throws Exception {
-        try (SingleNode plain = SingleNode.start(settings -> {})) {
+        try (SingleNode plain = SingleNode.start(_ -> {})) {
             assertThat(RawClient.ask(plain.address(), "srvr")).contains("Mode: standalone");
             assertThat(RawClient.ask(plain.address(), "cons"))
                     .isEqualTo("cons is not executed because it is not in the whitelist.\n");

@@ -20,7 +20,7 @@ final class ProbeMachine implements TypedStateMachine<String, String> {
 
     @Override
     public Snapshot snapshot() {
-        return out -> {};
+        return _ -> {};
     }
 
     @Override

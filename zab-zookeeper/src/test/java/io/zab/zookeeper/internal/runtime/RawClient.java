@@ -89,7 +89,7 @@ final class RawClient implements AutoCloseable {
     int awaitClosed() throws IOException {
         try {
             return in.readAllBytes().length;
-        } catch (SocketException reset) {
+        } catch (SocketException _) {
             return 0;
         }
     }

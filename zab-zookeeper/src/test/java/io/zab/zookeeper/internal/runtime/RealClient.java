@@ -50,7 +50,7 @@ final class RealClient implements AutoCloseable {
     boolean mayRead(String path) throws Exception {
         try {
             return zk.getData(path, false, null) != null;
-        } catch (KeeperException.NoAuthException e) {
+        } catch (KeeperException.NoAuthException _) {
             return false;
         }
     }

@@ -60,7 +60,7 @@ class ServerClusterTest {
     }
 
     private void start() {
-        start(builder -> {}, Set.of());
+        start(_ -> {}, Set.of());
     }
 
     @AfterEach
@@ -145,7 +145,7 @@ class ServerClusterTest {
                 if (i == 100) {
                     cluster.kill(leader);
                 }
-                writer.zk.setData("/a", null, i, (rc, path, any, stat) -> versions.add(rc), 0);
+                writer.zk.setData("/a", null, i, (rc, _, _, _) -> versions.add(rc), 0);
             }
             writer.create("/b", CreateMode.PERSISTENT);
 
@@ -190,7 +190,7 @@ class ServerClusterTest {
 
     @Test
     void leaderWithoutAPortReapsNodesAndExpiresTheSessionsOfAKilledNode() throws Exception {
-        start(builder -> {}, Set.of(1, 2));
+        start(_ -> {}, Set.of(1, 2));
         cluster.stop(3);
         cluster.awaitLeader();
         cluster.start(3);

@@ -75,7 +75,7 @@ class ServerLifecycleTest {
 
     @Test
     void closeOnAnInterruptedThreadFreesThePortAndKeepsTheInterrupt() throws Exception {
-        SingleNode single = SingleNode.start(node("interrupted"), settings -> {});
+        SingleNode single = SingleNode.start(node("interrupted"), _ -> {});
         try (RawClient client = RawClient.connect(single.address())) {
             Thread.currentThread().interrupt();
             int connections = single.server().status().connections();
@@ -93,7 +93,7 @@ class ServerLifecycleTest {
     @Test
     void closeWhileTheServerIsBusyFreesThePort() throws Exception {
         for (int i = 0; i < 10; i++) {
-            SingleNode single = SingleNode.start(settings -> {});
+            SingleNode single = SingleNode.start(_ -> {});
             try (RawClient client = RawClient.connect(single.address())) {
                 assertThat(single.server().connections()).hasSize(1);
                 single.close();
@@ -127,9 +127,9 @@ class ServerLifecycleTest {
     @Test
     void closeFromTheApplyThreadEndsTheServer() throws Exception {
         ProbeMachine probe = new ProbeMachine();
-        SingleNode single = SingleNode.start(node("apply").mount(probe.mount), settings -> {});
+        SingleNode single = SingleNode.start(node("apply").mount(probe.mount), _ -> {});
 
-        var unused = probe.mount.readLocal(machine -> {
+        var _ = probe.mount.readLocal(_ -> {
             single.close();
             return true;
         });
@@ -141,9 +141,9 @@ class ServerLifecycleTest {
     @Test
     void fatalErrorOfTheNodeClosesConnectionsAndThePort() throws Exception {
         ProbeMachine probe = new ProbeMachine();
-        try (SingleNode single = SingleNode.start(node("fatal").mount(probe.mount), settings -> {});
+        try (SingleNode single = SingleNode.start(node("fatal").mount(probe.mount), _ -> {});
                 RawClient client = RawClient.connect(single.address())) {
-            var unused = probe.mount.propose("this test stops the node");
+            var _ = probe.mount.propose("this test stops the node");
 
             assertThat(client.awaitClosed()).isZero();
             assertThat(single.server().status().serving()).isFalse();
@@ -175,7 +175,7 @@ class ServerLifecycleTest {
 
     @Test
     void secondNodeWithTheSameServerIsRefusedAndTheFirstKeepsServing() throws Exception {
-        try (SingleNode single = SingleNode.start(settings -> {});
+        try (SingleNode single = SingleNode.start(_ -> {});
                 RawClient client = RawClient.connect(single.address())) {
             assertThatThrownBy(
                             () -> node("second").mount(single.server().mount()).start())
@@ -190,7 +190,7 @@ class ServerLifecycleTest {
     void restoredSalvageKeepsTheTreeAndEndsItsSessions(boolean withoutCode, @TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         Welcome session;
-        try (SingleNode single = SingleNode.start(SingleNode.builder("lost", Storage.directory(data)), settings -> {});
+        try (SingleNode single = SingleNode.start(SingleNode.builder("lost", Storage.directory(data)), _ -> {});
                 RawClient client = new RawClient(single.address())) {
             session = client.open();
             client.call(create(1, "/a", EPHEMERAL));

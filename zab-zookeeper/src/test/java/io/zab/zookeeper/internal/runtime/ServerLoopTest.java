@@ -22,7 +22,7 @@ class ServerLoopTest {
                 reported.complete(cause);
             }
         };
-        return SingleNode.start(SingleNode.builder("loop", Storage.inMemory()).listener(listener), server -> {});
+        return SingleNode.start(SingleNode.builder("loop", Storage.inMemory()).listener(listener), _ -> {});
     }
 
     private static ServerLoop loopOf(SingleNode single) throws ReflectiveOperationException {
@@ -43,7 +43,7 @@ class ServerLoopTest {
     @Test
     void endOfTheServersThreadStopsTheNode() throws Exception {
         try (SingleNode single = start()) {
-            var unused = loopOf(single).group().shutdownGracefully(0, 1, SECONDS);
+            var _ = loopOf(single).group().shutdownGracefully(0, 1, SECONDS);
 
             assertThat(reported.get(30, SECONDS)).hasMessageContaining("thread has ended");
             assertThat(single.node().health().live().ok()).isFalse();

@@ -35,17 +35,17 @@ class SocketLoadTest {
     @Test
     void tenThousandAsyncRequestsKeepTheirOrderOnANodeWithLittleCapacity() throws Exception {
         ZabNodeBuilder node = SingleNode.builder("small", Storage.inMemory()).outstandingMax(4, 1 << 20);
-        try (SingleNode single = SingleNode.start(node, settings -> {});
+        try (SingleNode single = SingleNode.start(node, _ -> {});
                 RealClient client = new RealClient(single.address())) {
             client.create("/a", CreateMode.PERSISTENT);
             BlockingQueue<String> replies = new LinkedBlockingQueue<>();
             List<String> expected = new ArrayList<>();
 
             for (int version = 1; version <= 2500; version++) {
-                client.zk.getData("/a", false, (rc, path, any, data, stat) -> replies.add("get" + versionOf(stat)), 0);
-                client.zk.setData("/a", null, -1, (rc, path, any, stat) -> replies.add("set" + versionOf(stat)), 0);
-                client.zk.sync("/a", (rc, path, any) -> replies.add("sync" + rc), 0);
-                client.zk.exists("/a", false, (rc, path, any, stat) -> replies.add("exists" + versionOf(stat)), 0);
+                client.zk.getData("/a", false, (_, _, _, _, stat) -> replies.add("get" + versionOf(stat)), 0);
+                client.zk.setData("/a", null, -1, (_, _, _, stat) -> replies.add("set" + versionOf(stat)), 0);
+                client.zk.sync("/a", (rc, _, _) -> replies.add("sync" + rc), 0);
+                client.zk.exists("/a", false, (_, _, _, stat) -> replies.add("exists" + versionOf(stat)), 0);
                 expected.addAll(List.of("get" + (version - 1), "set" + version, "sync0", "exists" + version));
             }
 
@@ -89,7 +89,7 @@ class SocketLoadTest {
         for (int limit : List.of(1 << 20, ZkServer.PAYLOAD_BYTES)) {
             ZabNodeBuilder node =
                     SingleNode.builder("payload", Storage.inMemory()).payloadBytesMax(limit);
-            try (SingleNode single = SingleNode.start(node, settings -> {});
+            try (SingleNode single = SingleNode.start(node, _ -> {});
                     RawClient client = RawClient.connect(single.address())) {
                 client.call(create(1, "/a", 0));
 
@@ -104,7 +104,7 @@ class SocketLoadTest {
     void lowDiskRefusesWritesButServesSessionsAndReads(@TempDir Path directory) throws Exception {
         ZabNodeBuilder node =
                 SingleNode.builder("low", Storage.directory(directory)).diskReserve(Long.MAX_VALUE / 4);
-        try (SingleNode single = SingleNode.start(node, settings -> {});
+        try (SingleNode single = SingleNode.start(node, _ -> {});
                 RawClient client = RawClient.connect(single.address())) {
             assertThat(client.call(create(1, "/a", 0)).error()).isEqualTo(ErrorCode.SYSTEM_ERROR.code());
             assertThat(client.call(get(2, "/", false)).error()).isZero();
@@ -117,7 +117,7 @@ class SocketLoadTest {
 
     @Test
     void clientThatClosesItsSideLosesItsConnection() throws Exception {
-        try (SingleNode single = SingleNode.start(settings -> {});
+        try (SingleNode single = SingleNode.start(_ -> {});
                 RawClient client = RawClient.connect(single.address())) {
             client.socket.shutdownOutput();
 

@@ -48,7 +48,7 @@ class SuspendedStartTest {
 
     @Test
     void waitEndsWhenTheComparisonSuspendsTheNode() throws Exception {
-        try (TestCluster<ZkServer> cluster = TestCluster.start(3, (id, builder) -> {
+        try (TestCluster<ZkServer> cluster = TestCluster.start(3, (_, builder) -> {
             ZkServer server = ZkServer.builder().build();
             builder.snapshotEvery(1000, 1 << 20).stateMachine(new Counter()).mount(server.mount());
             return server;

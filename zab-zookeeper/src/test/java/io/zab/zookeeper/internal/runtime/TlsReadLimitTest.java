@@ -31,7 +31,7 @@ class TlsReadLimitTest {
         channel.read();
         assertThat(reads).isZero();
 
-        var unused = handshake.setSuccess();
+        var _ = handshake.setSuccess();
         assertThat(reads).isEqualTo(1);
         channel.writeInbound(Unpooled.wrappedBuffer(new byte[1]));
         assertThat(channel.config().isAutoRead()).isTrue();

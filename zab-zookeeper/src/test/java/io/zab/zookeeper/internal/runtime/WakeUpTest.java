@@ -24,7 +24,7 @@ class WakeUpTest {
 
     @Test
     void repliesAndWatchEventsOnOtherNodesDoNotWaitForATick() throws Exception {
-        try (TestCluster<ZkServer> cluster = TestCluster.start(3, (id, builder) -> {
+        try (TestCluster<ZkServer> cluster = TestCluster.start(3, (_, builder) -> {
                     ZkServer server = ZkServer.builder()
                             .sessionTimeouts(HEARTBEAT.multipliedBy(20), HEARTBEAT.multipliedBy(20))
                             .bind(SingleNode.HOST, 0)

@@ -32,7 +32,7 @@ class ZkRestoreTest {
     Path root;
 
     private SingleNode start(String name) throws Exception {
-        return SingleNode.start(SingleNode.builder(name, Storage.directory(root.resolve(name))), settings -> {});
+        return SingleNode.start(SingleNode.builder(name, Storage.directory(root.resolve(name))), _ -> {});
     }
 
     /** Takes a lock, and stops the node while the session is open. */
@@ -49,7 +49,7 @@ class ZkRestoreTest {
         try (ZooKeeper client = new ZooKeeper(
                 SingleNode.HOST + ":" + node.address().getPort(),
                 RawClient.SESSION_MILLIS,
-                event -> {},
+                _ -> {},
                 old.getSessionId(),
                 old.getSessionPasswd())) {
             return client.getEphemerals();
@@ -74,7 +74,7 @@ class ZkRestoreTest {
 
     @Test
     void oldTreeIsUnreachableWhileASnapshotIsRead() throws Exception {
-        try (SingleNode node = SingleNode.start(settings -> {})) {
+        try (SingleNode node = SingleNode.start(_ -> {})) {
             try (RealClient client = new RealClient(node.address())) {
                 client.create("/large", CreateMode.PERSISTENT);
             }

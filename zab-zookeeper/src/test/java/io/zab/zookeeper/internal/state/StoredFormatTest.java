@@ -107,7 +107,7 @@ class StoredFormatTest {
                 if (!(command instanceof Command.Write)) {
                     assertThat(CommandFormat.encode(command)).isEqualTo(stored.record);
                 }
-            } catch (MalformedException e) {
+            } catch (MalformedException _) {
                 types.add("malformed");
             }
         }

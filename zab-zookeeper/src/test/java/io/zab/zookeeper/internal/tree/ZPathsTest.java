@@ -31,7 +31,7 @@ class ZPathsTest {
         try {
             PathUtils.validatePath(path);
             return ZPaths.isValid(path);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return !ZPaths.isValid(path);
         }
     }

@@ -169,7 +169,7 @@ public record ConfigView(PersistentMap<String, KeyHistory> keys, Revisions log, 
         Map<Long, List<KeyChange>> revisions = new TreeMap<>();
         answer.all(View.KeyChanged.class)
                 .forEach(change -> revisions
-                        .computeIfAbsent(change.after().revision(), any -> new ArrayList<>())
+                        .computeIfAbsent(change.after().revision(), _ -> new ArrayList<>())
                         .add(new KeyChange(change.key(), change.before(), change.after())));
         List<Revision> log = new ArrayList<>();
         revisions.forEach((zxid, changes) -> log.add(Revision.of(zxid, changes, 0)));

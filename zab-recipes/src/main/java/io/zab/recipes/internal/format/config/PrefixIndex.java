@@ -12,11 +12,11 @@ public final class PrefixIndex<T> {
     private final TreeMap<String, Set<T>> values = new TreeMap<>();
 
     public void add(String prefix, T value) {
-        values.computeIfAbsent(prefix, any -> new LinkedHashSet<>()).add(value);
+        values.computeIfAbsent(prefix, _ -> new LinkedHashSet<>()).add(value);
     }
 
     public void remove(String prefix, T value) {
-        values.computeIfPresent(prefix, (any, set) -> set.remove(value) && set.isEmpty() ? null : set);
+        values.computeIfPresent(prefix, (_, set) -> set.remove(value) && set.isEmpty() ? null : set);
     }
 
     public Set<T> get(String prefix) {

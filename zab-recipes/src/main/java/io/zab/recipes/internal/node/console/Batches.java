@@ -40,13 +40,12 @@ final class Batches<T> {
         for (Command command : batch) {
             total = propose(command).thenCombine(total, Long::sum);
         }
-        var unused = total.thenAcceptAsync(this::proceed, process.host()::dispatch)
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        boolean only = changed == 0 && batch.size() == 1;
-                        result.completeExceptionally(only ? failure : stopped(changed, failure));
-                    }
-                });
+        var _ = total.thenAcceptAsync(this::proceed, process.host()::dispatch).whenComplete((_, failure) -> {
+            if (failure != null) {
+                boolean only = changed == 0 && batch.size() == 1;
+                result.completeExceptionally(only ? failure : stopped(changed, failure));
+            }
+        });
     }
 
     private CompletableFuture<Long> propose(Command command) {

@@ -117,14 +117,14 @@ final class InstanceList {
     }
 
     private void addMembers(ReplicatedState state) {
-        for (Session session : state.sessions().matching(any -> true)) {
-            Member member = byPeer.computeIfAbsent((long) session.peer(), peer -> new Member());
+        for (Session session : state.sessions().matching(_ -> true)) {
+            Member member = byPeer.computeIfAbsent((long) session.peer(), _ -> new Member());
             member.application = state.applications().of(session.id()).name();
             member.suspected = session.isSuspected();
             bySession.put(session.id(), member);
         }
         for (var row : state.instances().byPeer()) {
-            Member member = byPeer.computeIfAbsent(row.key(), peer -> new Member());
+            Member member = byPeer.computeIfAbsent(row.key(), _ -> new Member());
             member.description = row.value().description();
             member.application = member.description.application();
             member.since = row.value().since();

@@ -85,7 +85,7 @@ public final class Listings {
         if (list.equals("dead")) {
             return deadLetters(query, threads);
         } else if (list.equals("budget")) {
-            return process.read(() -> true, current -> process.callLocked(() -> Budgets.describe(node)));
+            return process.read(() -> true, _ -> process.callLocked(() -> Budgets.describe(node)));
         }
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
@@ -119,7 +119,7 @@ public final class Listings {
 
     /** Completes with what a purge would delete, and with the position {@code seen} that the purge needs. */
     public CompletableFuture<Map<String, @Nullable Object>> preview(Purge purge, Executor threads) {
-        return process.read(() -> true, current -> node).thenApplyAsync(purge::preview, threads);
+        return process.read(() -> true, _ -> node).thenApplyAsync(purge::preview, threads);
     }
 
     /** Adds the position {@code seen}, with which an action selects the same {@link DeadLetters}. */
@@ -130,7 +130,7 @@ public final class Listings {
     }
 
     private CompletableFuture<Supplier<Stream<Row>>> afterRead(Supplier<Stream<Row>> rows) {
-        return process.read(() -> true, current -> rows);
+        return process.read(() -> true, _ -> rows);
     }
 
     private static Map<String, @Nullable Object> select(Stream<Row> rows, Query query) {

@@ -121,7 +121,7 @@ public final class Operations {
                 : new BudgetCommand.SetBudget(Budgets.parse(size, "default"));
         return logged(
                 ActionNames.of(action, name, ABSENT, ABSENT, size, ""),
-                engine.process().submit(null, command, done -> true));
+                engine.process().submit(null, command, _ -> true));
     }
 
     private static long required(long seen, String what) {
@@ -150,7 +150,7 @@ public final class Operations {
 
     private <T> CompletableFuture<T> onJob(
             String action, String name, Function<JobControl, CompletableFuture<T>> command) {
-        return logged(action, job(name).thenCompose(known -> command.apply(engine.jobControl(name))));
+        return logged(action, job(name).thenCompose(_ -> command.apply(engine.jobControl(name))));
     }
 
     /**
@@ -237,7 +237,7 @@ public final class Operations {
     }
 
     public CompletableFuture<Written> put(String key, long seen, byte[] value) {
-        CompletableFuture<Optional<Entry>> earlier = config.getLocal(key).exceptionally(failure -> Optional.empty());
+        CompletableFuture<Optional<Entry>> earlier = config.getLocal(key).exceptionally(_ -> Optional.empty());
         return logged(
                         ActionNames.of(OperatorAction.SET, key, seen),
                         commit(txn(key, seen).put(key, value)))

@@ -89,7 +89,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
 
     /** Deletes the matches that are not newer than a preview, and completes with their number. */
     public CompletableFuture<Long> run(RecipeNode node, long seen) {
-        return node.process().read(() -> true, current -> true).thenCompose(current -> {
+        return node.process().read(() -> true, _ -> true).thenCompose(_ -> {
             Iterator<Inventory.Item> items =
                     matches(node, seen).filter(Inventory.Item::deletable).iterator();
             return new Batches<>(node.process(), items, rest -> List.of(nextBatch(node, rest))).run();

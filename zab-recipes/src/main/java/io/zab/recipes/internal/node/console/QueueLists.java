@@ -24,7 +24,7 @@ record QueueLists(RecipeNode node, boolean showsValues) {
     Stream<Row> queues(boolean longestFirst) {
         Map<String, Set<Long>> sessions = new HashMap<>();
         for (var take : node.process().callLocked(node.parts().queues()::takers)) {
-            sessions.computeIfAbsent(take.value().queue(), any -> new HashSet<>())
+            sessions.computeIfAbsent(take.value().queue(), _ -> new HashSet<>())
                     .add(take.key().session());
         }
         return Backlog.read(node).stream()

@@ -31,7 +31,7 @@ public final class StateReader {
     /** Completes with a reader that sees every write completed before this call. */
     public static CompletableFuture<StateReader> current(Coordination zab) {
         RecipeNode node = RecipeNode.of(zab);
-        return node.process().read(() -> true, reached -> new StateReader(node));
+        return node.process().read(() -> true, _ -> new StateReader(node));
     }
 
     public ConfigView settings() {

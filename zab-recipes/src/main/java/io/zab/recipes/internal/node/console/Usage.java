@@ -64,7 +64,7 @@ public record Usage(String kind, String name, boolean isPrefix, long entries, lo
         Map<String, Usage> groups = new TreeMap<>();
         items(node, category)
                 .filter(item -> item.name().startsWith(prefix))
-                .takeWhile(item -> groups.size() <= max)
+                .takeWhile(_ -> groups.size() <= max)
                 .forEach(item -> groups.merge(
                         item.name().substring(0, length.applyAsInt(item.name())),
                         new Usage(category.label(), item.name(), false, 1, item.bytes()),

@@ -48,7 +48,7 @@ final class Accounts {
     }
 
     Account of(Rights rights) {
-        return byToken.computeIfAbsent(rights, any -> new Account(this, rights));
+        return byToken.computeIfAbsent(rights, _ -> new Account(this, rights));
     }
 
     int size() {
@@ -79,7 +79,7 @@ final class Accounts {
             return cause;
         }
         warn(largest.rights, cause);
-        evict(largest.connections.stream().reduce((older, newer) -> newer).orElseThrow(), cause);
+        evict(largest.connections.stream().reduce((_, newer) -> newer).orElseThrow(), cause);
         return null;
     }
 

@@ -127,7 +127,7 @@ final class Connection implements Gateway.Accepted {
                 }
                 gateway.accounts.reclaimIfDue();
             });
-        } catch (IOException e) {
+        } catch (IOException _) {
             process.runLocked(
                     () -> close(Frame.Reason.MALFORMED, "a frame of " + bytes.length + " bytes is malformed"));
         }
@@ -266,7 +266,7 @@ final class Connection implements Gateway.Accepted {
             gateway.admission.urgently(
                     this,
                     new ClientCommand.Forward(id, generation, ClientCommand.UNORDERED, 0, record),
-                    (result, failure) -> {
+                    (_, failure) -> {
                         if (failure != null) {
                             close(Frame.Reason.UNAVAILABLE, "the server could not keep the session alive: " + failure);
                         }

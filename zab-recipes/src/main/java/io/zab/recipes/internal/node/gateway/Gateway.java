@@ -173,7 +173,7 @@ public final class Gateway {
             probePassed = false;
             if (!ready && !probing && !closed) {
                 probing = true;
-                readBarrier((reached, failure) -> {
+                readBarrier((_, failure) -> {
                     probing = false;
                     probePassed = failure == null;
                 });
@@ -297,7 +297,7 @@ public final class Gateway {
     void detach(int client, long generation) {
         if (node.state().clients().isAttached(client, generation) && !process.isClosed()) {
             var detach = new ClientCommand.Detach(client, generation);
-            admission.urgently(detach, detach, (result, failure) -> {
+            admission.urgently(detach, detach, (_, failure) -> {
                 if (failure != null) {
                     process.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation));
                 }

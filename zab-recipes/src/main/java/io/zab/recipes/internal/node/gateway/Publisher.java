@@ -174,7 +174,7 @@ public final class Publisher {
     private void sendChanges(List<String> keys) {
         Map<Connection, Changes> changed = new LinkedHashMap<>();
         Function<Connection, Changes> changes = connection ->
-                changed.computeIfAbsent(connection, any -> new Changes(new ArrayList<>(), new ArrayList<>()));
+                changed.computeIfAbsent(connection, _ -> new Changes(new ArrayList<>(), new ArrayList<>()));
         // The claims come first, while the sessions that the record has ended are still indexed.
         collectClaims(changes);
         collectSessions(changes);

@@ -87,7 +87,7 @@ final class LiveSetting<T> implements Setting<T> {
             } else if (earlierFailure != null) {
                 // A call that fails starts no read, because those of all requests would pile up during an outage.
                 store.requireKnown(key, earlierFailure);
-                var unused = store.get(key).thenRun(() -> firstReads.failure = null);
+                var _ = store.get(key).thenRun(() -> firstReads.failure = null);
             } else {
                 store.get(key).get();
                 firstReads.failure = null;
@@ -97,7 +97,7 @@ final class LiveSetting<T> implements Setting<T> {
             firstReads.failure = cause;
             store.requireKnown(key, cause);
             LOG.warn("The setting {} may be stale: {}", Checks.quote(key), cause);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             store.requireKnown(key, "the thread was interrupted");
             return;

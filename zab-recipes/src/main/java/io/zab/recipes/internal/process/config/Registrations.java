@@ -67,7 +67,7 @@ final class Registrations implements StateListener {
             // The random process id tells this registration from those of the peer's earlier processes.
             Key added = new Key(process.settings().processId() + ++count, key, value);
             keys.add(added);
-            byKey.computeIfAbsent(key, any -> new ArrayList<>(1)).add(added);
+            byKey.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(added);
             added.write();
             return added;
         });
@@ -314,7 +314,7 @@ final class Registrations implements StateListener {
                 if (keys.contains(this)) {
                     process.views().follow(query(), onServerChange);
                 }
-            } catch (LimitExceededException e) {
+            } catch (LimitExceededException _) {
                 process.scheduler().after(RETRY_NANOS, this::follow);
             }
         }
@@ -364,7 +364,7 @@ final class Registrations implements StateListener {
             if (!keys.remove(this)) {
                 return;
             }
-            byKey.computeIfPresent(key, (any, open) -> open.remove(this) && open.isEmpty() ? null : open);
+            byKey.computeIfPresent(key, (_, open) -> open.remove(this) && open.isEmpty() ? null : open);
             endedBecause = why;
             // A write in flight decides the result, because a watcher may have seen its key already.
             if (!inFlight) {

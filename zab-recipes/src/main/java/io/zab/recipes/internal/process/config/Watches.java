@@ -154,7 +154,7 @@ final class Watches implements StateListener {
                 return;
             }
             process.host()
-                    .readBarrier(MountHost.Lane.PRIORITY, process.settings().proposeTimeout(), (reached, failure) -> {
+                    .readBarrier(MountHost.Lane.PRIORITY, process.settings().proposeTimeout(), (_, failure) -> {
                         if (failure == null) {
                             begin();
                         } else {
@@ -201,7 +201,7 @@ final class Watches implements StateListener {
                 return;
             }
             changedAfter = UNCHANGED;
-            keys.fetchTurn(new Query.Changes(prefix, revision(), needsReset), (result, failure) -> {
+            keys.fetchTurn(new Query.Changes(prefix, revision(), needsReset), (result, _) -> {
                 if (result instanceof KeyReads.Turn turn) {
                     needsReset = turn.reset();
                     dispatchTurn(turn.view(), turn.isLatest());

@@ -180,7 +180,7 @@ public class ControlHandle implements JobControl {
                     process.scheduler().now() + Checks.nanos(process.settings().proposeTimeout());
             process.host()
                     .readBarrier(
-                            MountHost.Lane.DIRECT_WAITING, process.settings().proposeTimeout(), (reached, failure) -> {
+                            MountHost.Lane.DIRECT_WAITING, process.settings().proposeTimeout(), (_, failure) -> {
                                 if (failure == null) {
                                     jobs.afterJoins(name, until, () -> actIfOwner(action, completion));
                                 } else {

@@ -78,9 +78,9 @@ public final class Jobs implements StateListener {
         process.requireOpen();
         runners.getOrDefault(runner.name, List.of()).stream()
                 .filter(LocalRunner::isServing)
-                .reduce((older, newer) -> newer)
+                .reduce((_, newer) -> newer)
                 .ifPresent(current -> replace(current, runner));
-        runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
+        runners.computeIfAbsent(runner.name, _ -> new ArrayList<>(1)).add(runner);
         neverJoined.add(runner);
         // The timer thread sends the joins of a burst together, so that they share their disk writes.
         process.scheduler().after(0, runner::advance);
@@ -150,7 +150,7 @@ public final class Jobs implements StateListener {
                 }
             }
             return true;
-        } catch (IllegalAccessException | InaccessibleObjectException closedModule) {
+        } catch (IllegalAccessException | InaccessibleObjectException _) {
             return first.equals(second);
         }
     }
@@ -178,7 +178,7 @@ public final class Jobs implements StateListener {
 
     void remove(LocalRunner runner) {
         nextConflictErrorAt.remove(runner.name);
-        runners.computeIfPresent(runner.name, (name, ofJob) -> {
+        runners.computeIfPresent(runner.name, (_, ofJob) -> {
             ofJob.remove(runner);
             return ofJob.isEmpty() ? null : ofJob;
         });

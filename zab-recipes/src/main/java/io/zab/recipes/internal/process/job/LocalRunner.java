@@ -403,7 +403,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         }
         step = Step.PROPOSING;
         supervisor.setStarting(claimId());
-        process.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (result, failure) -> {
+        process.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (_, failure) -> {
             if (failure == null) {
                 supervisor.setStarting(ClaimId.NONE);
             }
@@ -435,7 +435,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
 
     private Outbox.Waiter awaitRecording() {
         finishing++;
-        return notRecorded -> {
+        return _ -> {
             finishing--;
             advance();
         };
@@ -459,7 +459,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         }
         try {
             done.get();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             throw new IllegalStateException("Stopping a runner cannot fail", e);
@@ -543,7 +543,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         membership = Membership.LEFT;
         supervisor.onClaimEnd("its runner has stopped");
         jobs.remove(this);
-        process.claims().withdraw(this, process.outbox().briefly(failure -> {
+        process.claims().withdraw(this, process.outbox().briefly(_ -> {
             if (stopAlarm != null) {
                 stopAlarm.cancel();
             }

@@ -136,7 +136,7 @@ final class RunSupervisor {
         if (process.isClosed()) {
             // The outbox has stopped, but a closing node still accepts proposals.
             process.host()
-                    .propose(record, MountHost.Lane.PRIORITY, process.settings().lease(), (result, failure) -> {});
+                    .propose(record, MountHost.Lane.PRIORITY, process.settings().lease(), (_, _) -> {});
             waiter.done(null);
         } else {
             process.outbox().send(record, waiter);

@@ -128,8 +128,7 @@ public final class Latches implements StateListener {
             long deadline = process.scheduler().now() + waitNanos;
             process.runLocked(() -> {
                 completion = begun;
-                waiters.computeIfAbsent(latch.name, name -> new LinkedHashSet<>())
-                        .add(this);
+                waiters.computeIfAbsent(latch.name, _ -> new LinkedHashSet<>()).add(this);
                 if (process.isClosed()) {
                     finish(null, process.closedException());
                 } else if (waitNanos > 0) {
@@ -189,7 +188,7 @@ public final class Latches implements StateListener {
             }
             completion = null;
             process.views().unfollow(query, onChange);
-            waiters.computeIfPresent(latch.name, (name, set) -> set.remove(this) && set.isEmpty() ? null : set);
+            waiters.computeIfPresent(latch.name, (_, set) -> set.remove(this) && set.isEmpty() ? null : set);
             if (alarm != null) {
                 alarm.cancel();
             }

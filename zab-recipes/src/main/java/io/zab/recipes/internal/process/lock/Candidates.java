@@ -94,7 +94,7 @@ public final class Candidates implements StateListener {
                     if (!runOnce()) {
                         closed.await(RETRY_SECONDS, TimeUnit.SECONDS);
                     }
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     // The loop's condition decides whether to continue.
                 }
             }

@@ -66,7 +66,7 @@ final class LeaderWatches implements StateListener {
                         covered.getFirst().query,
                         MountHost.Lane.CONTROL,
                         process.settings().proposeTimeout(),
-                        (reached, failure) -> {
+                        (_, failure) -> {
                             if (failure == null) {
                                 covered.forEach(Watch::begin);
                                 read();
@@ -108,7 +108,7 @@ final class LeaderWatches implements StateListener {
 
         void begin() {
             if (starting.remove(this)) {
-                byName.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(this);
+                byName.computeIfAbsent(name, _ -> new LinkedHashSet<>()).add(this);
                 wake();
             }
         }
@@ -179,7 +179,7 @@ final class LeaderWatches implements StateListener {
                 process.views().unfollow(query, onChange);
                 starting.remove(this);
                 byName.computeIfPresent(
-                        name, (any, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);
+                        name, (_, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);
             });
         }
     }

@@ -116,7 +116,7 @@ public final class ThreadOwnedLock implements Lock {
                 return hold.isPresent();
             } catch (SessionLostException | DeadlinePassedException e) {
                 LOG.warn("A thread could not get {} yet: {}", this, e.getMessage());
-            } catch (OverloadedException e) {
+            } catch (OverloadedException _) {
                 pause(Math.min(left, RETRY_PAUSE_NANOS));
             } catch (UpgradeHeldException e) {
                 if (!warnedOfUpgrade) {
@@ -175,7 +175,7 @@ public final class ThreadOwnedLock implements Lock {
             try {
                 released.get(left, TimeUnit.NANOSECONDS);
                 return true;
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (ExecutionException | TimeoutException _) {
                 return false;
             }
         });

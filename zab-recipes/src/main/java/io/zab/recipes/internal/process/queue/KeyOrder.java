@@ -53,7 +53,7 @@ public final class KeyOrder {
             } else {
                 completion.complete(null, failure);
             }
-            waiting.computeIfPresent(key, (any, count) -> count == 1 ? null : count - 1);
+            waiting.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
             anyWaiting = !waiting.isEmpty();
         });
         return true;

@@ -144,9 +144,9 @@ final class ItemRun {
         needsStop = false;
         dispatch(() -> {
             try {
-                var unused = Objects.requireNonNull(
+                var _ = Objects.requireNonNull(
                                 worker.handler.stop(item), "stop returned null. Return a CompletionStage")
-                        .whenComplete((value, failure) -> onStopped(failure));
+                        .whenComplete((_, failure) -> onStopped(failure));
             } catch (Throwable t) {
                 onStopped(t);
             }

@@ -163,7 +163,7 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
     }
 
     private void warnOfNamesake() {
-        process.views().fetch(new Query.Namesake(group, claimId()), (result, failure) -> {
+        process.views().fetch(new Query.Namesake(group, claimId()), (result, _) -> {
             if (name != null && result instanceof Answer answer && answer.amount() != 0) {
                 LOG.warn(
                         "Another worker of {} has the name {}, so this one stands by until that one leaves. Give each worker a name of its own",
@@ -328,7 +328,7 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
             member = false;
             onEnd.run();
             // The withdrawal follows the releases of the remaining runs, so it confirms them too.
-            Outbox.Waiter waiter = failure -> endDrain();
+            Outbox.Waiter waiter = _ -> endDrain();
             process.claims().withdraw(this, runs.isEmpty() ? process.outbox().briefly(waiter) : waiter);
         }
     }
@@ -343,7 +343,7 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
 
     @Override
     public void close() {
-        var unused = drain();
+        var _ = drain();
     }
 
     @Override
@@ -367,9 +367,9 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
                 if (!callingThreads.contains(Thread.currentThread())) {
                     drain().get(until - process.scheduler().now(), TimeUnit.NANOSECONDS);
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (ExecutionException | TimeoutException _) {
                 // The node has closed or an item has not stopped. The session's end releases what is left.
             }
         };

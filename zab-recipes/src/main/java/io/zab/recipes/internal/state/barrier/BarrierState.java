@@ -34,8 +34,8 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
     private final Table<ClaimId, Arrival> arrivals = new Table<>(
             ClaimId.CODEC,
             Codec.records(Arrival.class),
-            (claim, arrival) -> 2 * Charges.ofRow(arrival.name()),
-            (claim, row) -> row.name());
+            (_, arrival) -> 2 * Charges.ofRow(arrival.name()),
+            (_, row) -> row.name());
     private final Map<String, TreeSet<ClaimId>> waiting = new HashMap<>();
 
     public BarrierState(ReplicatedState state) {
@@ -102,7 +102,7 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
 
     private void index(ClaimId claim, Arrival arrival) {
         if (arrival.generation() == 0) {
-            waiting.computeIfAbsent(arrival.name(), name -> new TreeSet<>()).add(claim);
+            waiting.computeIfAbsent(arrival.name(), _ -> new TreeSet<>()).add(claim);
         }
         state.registerClaim(claim, this);
     }
@@ -110,8 +110,7 @@ public final class BarrierState extends RecipeState<BarrierCommand> implements R
     @Override
     protected void endClaim(ClaimId claim, boolean sessionEnded) {
         Arrival arrival = Objects.requireNonNull(arrivals.remove(claim));
-        waiting.computeIfPresent(
-                arrival.name(), (name, group) -> group.remove(claim) && group.isEmpty() ? null : group);
+        waiting.computeIfPresent(arrival.name(), (_, group) -> group.remove(claim) && group.isEmpty() ? null : group);
         state.unregisterClaim(claim);
     }
 

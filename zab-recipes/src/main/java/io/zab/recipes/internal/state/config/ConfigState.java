@@ -43,7 +43,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
             Codec.strings(),
             KeyHistory.CODEC,
             (key, history) -> history.current().present() ? history.charge(key) : 0,
-            (key, row) -> key);
+            (key, _) -> key);
     private final ChangeLog log = new ChangeLog();
     private final Map<Long, TreeSet<String>> ephemeralKeys = new HashMap<>();
     /** The writes of the current record. */
@@ -52,7 +52,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
     /** The permanent keys that are a {@link LockKey}. */
     public final TreeSet<String> lockKeys = new TreeSet<>();
 
-    private Consumer<String> markerListener = lock -> {};
+    private Consumer<String> markerListener = _ -> {};
     private long reservedBytes;
     private @Nullable Revision lastRevision;
 
@@ -270,11 +270,10 @@ public final class ConfigState extends RecipeState<ConfigCommand> implements Rec
 
     private void moveOwnership(String key, long from, long to) {
         if (from != 0) {
-            ephemeralKeys.computeIfPresent(
-                    from, (session, owned) -> owned.remove(key) && owned.isEmpty() ? null : owned);
+            ephemeralKeys.computeIfPresent(from, (_, owned) -> owned.remove(key) && owned.isEmpty() ? null : owned);
         }
         if (to != 0) {
-            ephemeralKeys.computeIfAbsent(to, session -> new TreeSet<>()).add(key);
+            ephemeralKeys.computeIfAbsent(to, _ -> new TreeSet<>()).add(key);
         }
     }
 

@@ -70,7 +70,7 @@ public enum LockKey {
                 case SHEDLOCK -> Duration.parse(text.group(1));
                 case SHEDLOCK_CLOCK -> CLOCK_LIFETIME;
             };
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return null;
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class CounterState extends RecipeState<CounterCommand> implements RecipeState.NameOwner {
 
     private final Table<String, Long> counters =
-            new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Charges.ofRow(name), (name, row) -> name);
+            new Table<>(Codec.strings(), Codec.longs(), (name, _) -> Charges.ofRow(name), (name, _) -> name);
 
     public CounterState(ReplicatedState state) {
         super(state, CounterCommand.class);
@@ -83,7 +83,7 @@ public final class CounterState extends RecipeState<CounterCommand> implements R
     protected Inventory inventory() {
         return new Inventory(
                 Category.COUNTERS,
-                () -> counters.items((name, value, bytes) -> new Inventory.Item(name, 0, bytes, true)),
-                (name, id) -> counters.remove(name) != null);
+                () -> counters.items((name, _, bytes) -> new Inventory.Item(name, 0, bytes, true)),
+                (name, _) -> counters.remove(name) != null);
     }
 }

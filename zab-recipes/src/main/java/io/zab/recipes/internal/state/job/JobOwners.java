@@ -24,7 +24,7 @@ final class JobOwners {
             .optional();
     /** An owner has no row here until it has run the job under mount version 4. */
     final Table<String, Origin> origins = new Table<String, Origin>(
-                    Codec.strings(), Codec.records(Origin.class), (job, origin) -> 0)
+                    Codec.strings(), Codec.records(Origin.class), (_, _) -> 0)
             .since(Feature.LAPSING_OWNERS.version());
 
     private final ReplicatedState state;

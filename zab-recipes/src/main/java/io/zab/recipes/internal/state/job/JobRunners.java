@@ -29,7 +29,7 @@ final class JobRunners {
     }
 
     final Table<ClaimId, Runner> rows = new Table<>(
-            ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> runner.charge(), (claim, row) -> row.name());
+            ClaimId.CODEC, Codec.records(Runner.class), (_, runner) -> runner.charge(), (_, row) -> row.name());
     /** The runners of each job that has any, by schedule. */
     private final Map<String, TreeMap<String, RunnerOrder>> deployed = new HashMap<>();
 
@@ -47,22 +47,22 @@ final class JobRunners {
     }
 
     private void index(ClaimId claim, Runner runner, JobState part, Consumer<ClaimId> moved) {
-        deployed.computeIfAbsent(runner.name(), name -> new TreeMap<>())
-                .computeIfAbsent(runner.schedule(), schedule -> new RunnerOrder(runner.name()))
+        deployed.computeIfAbsent(runner.name(), _ -> new TreeMap<>())
+                .computeIfAbsent(runner.schedule(), _ -> new RunnerOrder(runner.name()))
                 .add(claim, moved);
         state.registerClaim(claim, part);
     }
 
     void reindex(JobState part) {
         deployed.clear();
-        rows.rows().forEach(row -> index(row.key(), row.value(), part, moved -> {}));
+        rows.rows().forEach(row -> index(row.key(), row.value(), part, _ -> {}));
     }
 
     /** Removes a runner, and marks those whose place changes. */
     void remove(ClaimId claim) {
         Runner runner = Objects.requireNonNull(rows.remove(claim));
-        deployed.computeIfPresent(runner.name(), (name, bySchedule) -> {
-            bySchedule.computeIfPresent(runner.schedule(), (schedule, order) -> {
+        deployed.computeIfPresent(runner.name(), (_, bySchedule) -> {
+            bySchedule.computeIfPresent(runner.schedule(), (_, order) -> {
                 order.remove(claim, state::markChanged);
                 return order.claims().isEmpty() ? null : order;
             });

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobRuns {
     /** The job of each revoked run, by the run's token, which is also the id of its timer. */
-    final Table<Long, String> revoked =
-            new Table<>(Codec.longs(), Codec.strings(), (token, name) -> Charges.ofRow(name));
+    final Table<Long, String> revoked = new Table<>(Codec.longs(), Codec.strings(), (_, name) -> Charges.ofRow(name));
 
     final UnlaunchedRuns unlaunched;
     private final ReplicatedState state;

@@ -42,7 +42,7 @@ public final class JobState extends RecipeState<JobCommand> {
     private static final int JOB_BYTES = 2560;
 
     private final Table<String, JobRow> jobs =
-            new Table<>(Codec.strings(), Codec.records(JobRow.class), JobState::charge, (name, row) -> name);
+            new Table<>(Codec.strings(), Codec.records(JobRow.class), JobState::charge, (name, _) -> name);
     final JobRunners runners;
     final JobOwners owners;
     final JobRuns runs;
@@ -233,7 +233,7 @@ public final class JobState extends RecipeState<JobCommand> {
                 }
                 jobs.remove(name);
                 owners.remove(name);
-                runs.unlaunched.forget(name, run -> true);
+                runs.unlaunched.forget(name, _ -> true);
                 return Result.TRUE;
             }
         }
@@ -327,7 +327,7 @@ public final class JobState extends RecipeState<JobCommand> {
     protected Inventory inventory() {
         return new Inventory(
                 Category.JOBS,
-                () -> jobs.items((name, job, bytes) -> new Inventory.Item(name, 0, bytes, false)),
-                (name, id) -> false);
+                () -> jobs.items((name, _, bytes) -> new Inventory.Item(name, 0, bytes, false)),
+                (_, _) -> false);
     }
 }

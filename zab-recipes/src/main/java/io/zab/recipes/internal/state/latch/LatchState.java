@@ -32,16 +32,13 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
     }
 
     private final Table<String, Progress> latches = new Table<>(
-            Codec.strings(),
-            Codec.records(Progress.class),
-            (name, progress) -> Charges.ofRow(name),
-            (name, row) -> name);
+            Codec.strings(), Codec.records(Progress.class), (name, _) -> Charges.ofRow(name), (name, _) -> name);
     /** The value is the zxid of the participant's count-down. */
     private final Table<Participant, Long> participants = new Table<>(
             Codec.records(Participant.class),
             Codec.longs(),
-            (participant, zxid) -> Charges.ofRow(participant.latch() + participant.name()),
-            (participant, zxid) -> participant.latch());
+            (participant, _) -> Charges.ofRow(participant.latch() + participant.name()),
+            (participant, _) -> participant.latch());
 
     private @Nullable String opened;
     private long openedAt;
@@ -145,6 +142,6 @@ public final class LatchState extends RecipeState<LatchCommand> implements Recip
                     int rows = progress.arrived() < progress.count() ? 1 + progress.arrived() : 1;
                     return new Inventory.Item(name, 0, rows * bytes, true);
                 }),
-                (name, id) -> delete(name).equals(Result.TRUE));
+                (name, _) -> delete(name).equals(Result.TRUE));
     }
 }

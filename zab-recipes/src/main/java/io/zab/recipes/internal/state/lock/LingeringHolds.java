@@ -23,7 +23,7 @@ public final class LingeringHolds {
     public record Row(int peer, long token, long grantedAt) {}
 
     /** A row needs no charge, because its marker has one. */
-    final Table<String, Row> table = new Table<>(Codec.strings(), Codec.records(Row.class), (name, row) -> 0)
+    final Table<String, Row> table = new Table<>(Codec.strings(), Codec.records(Row.class), (_, _) -> 0)
             .since(Feature.LINGERING_HOLDS.version());
 
     private final ReplicatedState state;

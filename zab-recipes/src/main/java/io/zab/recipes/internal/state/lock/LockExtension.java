@@ -31,10 +31,9 @@ public final class LockExtension extends RecipeState<LockCommand> {
     private static final int SMALL_PAYLOAD_BYTES = 1024;
 
     private final LockState locks;
-    private final Table<Long, ClaimId> revoked =
-            new Table<>(Codec.longs(), ClaimId.CODEC, (order, claim) -> Charges.ROW_BYTES);
+    private final Table<Long, ClaimId> revoked = new Table<>(Codec.longs(), ClaimId.CODEC, (_, _) -> Charges.ROW_BYTES);
     private final Table<Long, byte[]> payloads =
-            new Table<>(Codec.longs(), Codec.bytes(), (order, payload) -> charge(payload));
+            new Table<>(Codec.longs(), Codec.bytes(), (_, payload) -> charge(payload));
 
     LockExtension(ReplicatedState state, LockState locks) {
         super(state, LockCommand.class);

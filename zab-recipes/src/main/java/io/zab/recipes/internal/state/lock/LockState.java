@@ -62,8 +62,8 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
     private final Table<ClaimId, Request> requests = new Table<>(
             ClaimId.CODEC,
             new RequestCodec(),
-            (claim, request) -> 2 * Charges.ofRow(request.name()),
-            (claim, row) -> row.name());
+            (_, request) -> 2 * Charges.ofRow(request.name()),
+            (_, row) -> row.name());
     private final LingeringHolds lingering;
     private final Map<String, Resource> resources = new HashMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
@@ -272,7 +272,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
 
     private void index(ClaimId claim, Request request) {
         Resource resource =
-                resources.computeIfAbsent(request.name(), name -> new Resource(request.kind(), request.capacity()));
+                resources.computeIfAbsent(request.name(), _ -> new Resource(request.kind(), request.capacity()));
         if (request.token() == 0) {
             resource.waiters.add(request.order(), claim, state.sessions().isEligible(claim));
         } else {

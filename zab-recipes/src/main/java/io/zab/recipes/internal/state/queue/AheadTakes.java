@@ -24,13 +24,12 @@ public final class AheadTakes extends RecipeState<TakeAhead> {
     record Row(String queue, boolean purged) {}
 
     private final QueueState queues;
-    private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
+    private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (_, _) -> 0);
     /** The set of the messages that were ahead during a crash: the values are 0. */
-    private final Table<Long, Long> heldInCrash = new Table<>(Codec.longs(), Codec.longs(), (id, none) -> 0);
+    private final Table<Long, Long> heldInCrash = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
     /** The set of the takes that were purged while they were ahead, and have begun since: the values are 0. */
-    private final Table<ClaimId, Long> purgedAndBegun = new Table<ClaimId, Long>(
-                    ClaimId.CODEC, Codec.longs(), (take, none) -> 0)
-            .since(Feature.LASTING_PURGES.version());
+    private final Table<ClaimId, Long> purgedAndBegun =
+            new Table<ClaimId, Long>(ClaimId.CODEC, Codec.longs(), (_, _) -> 0).since(Feature.LASTING_PURGES.version());
 
     AheadTakes(ReplicatedState state, QueueState queues) {
         super(state, TakeAhead.class);

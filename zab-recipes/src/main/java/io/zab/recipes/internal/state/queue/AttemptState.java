@@ -42,15 +42,15 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     record Isolation(boolean draining, long confirmedToken) {}
 
     private final QueueState queues;
-    private final Table<Long, Long> crashes = new Table<>(Codec.longs(), Codec.longs(), (id, count) -> 0);
+    private final Table<Long, Long> crashes = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
 
     private final Table<Long, Isolation> isolations =
-            new Table<>(Codec.longs(), Codec.records(Isolation.class), (id, isolation) -> 0);
+            new Table<>(Codec.longs(), Codec.records(Isolation.class), (_, _) -> 0);
     private final Table<Long, String> causes = new Table<Long, String>(
-                    Codec.longs(), Codec.strings(), (id, cause) -> charge(cause))
+                    Codec.longs(), Codec.strings(), (_, cause) -> charge(cause))
             .compactedBy(String::intern);
     /** A set: the values are 0. */
-    private final Table<ClaimId, Long> consumerTakes = new Table<>(ClaimId.CODEC, Codec.longs(), (take, none) -> 0);
+    private final Table<ClaimId, Long> consumerTakes = new Table<>(ClaimId.CODEC, Codec.longs(), (_, _) -> 0);
 
     /** For each session that holds an isolated message, that message's queue. */
     private final Map<Long, String> isolatingSessions = new HashMap<>();

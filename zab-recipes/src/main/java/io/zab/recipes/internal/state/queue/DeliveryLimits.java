@@ -22,7 +22,7 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
     private record Row(boolean begun) {}
 
     private final QueueState queues;
-    private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
+    private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (_, _) -> 0);
 
     DeliveryLimits(ReplicatedState state, QueueState queues) {
         super(state, DeliveryCommand.class);

@@ -33,11 +33,11 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     private final Table<Long, OfferKey> keys = new Table<>(
             Codec.longs(),
             Codec.records(OfferKey.class),
-            (id, row) -> Charges.ofOfferKey(row.queue(), row.key()),
-            (id, row) -> row.queue());
+            (_, row) -> Charges.ofOfferKey(row.queue(), row.key()),
+            (_, row) -> row.queue());
     /** The takes whose maxAttempts differs from the one that their queue was created with. */
     private final Table<ClaimId, Long> attemptLimits =
-            new Table<>(ClaimId.CODEC, Codec.longs(), (claim, limit) -> Charges.ROW_BYTES / 2);
+            new Table<>(ClaimId.CODEC, Codec.longs(), (_, _) -> Charges.ROW_BYTES / 2);
 
     /** Message ids by queue and key. */
     private final Map<String, Map<String, Long>> ids = new HashMap<>();
@@ -106,7 +106,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     }
 
     private void index(long id, OfferKey row) {
-        ids.computeIfAbsent(row.queue(), any -> new HashMap<>()).put(row.key(), id);
+        ids.computeIfAbsent(row.queue(), _ -> new HashMap<>()).put(row.key(), id);
     }
 
     /** Lets the next offer with a message's key add a message. */
@@ -138,7 +138,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         OfferKey row = keys.require(id);
         state.timers().cancel(this, id);
         keys.remove(id);
-        ids.computeIfPresent(row.queue(), (queue, known) -> {
+        ids.computeIfPresent(row.queue(), (_, known) -> {
             known.remove(row.key());
             return known.isEmpty() ? null : known;
         });
@@ -177,7 +177,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
                     return keys.items(
                             (id, key, bytes) -> new Inventory.Item(key.queue(), id, bytes, queued.get(id) == null));
                 },
-                (queue, id) -> {
+                (_, id) -> {
                     boolean retained = keys.get(id) != null && queues.messages().get(id) == null;
                     if (retained) {
                         forget(id);

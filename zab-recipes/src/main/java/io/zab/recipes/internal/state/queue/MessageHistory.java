@@ -25,13 +25,13 @@ public final class MessageHistory extends RecipeState<FailWithFrames> {
      * By message id. A row also covers the later messages up to the next row, and ends with the last of them. So a busy
      * cluster needs a row per second instead of one per message.
      */
-    final Table<Long, Long> offerTimes = new Table<>(Codec.longs(), Codec.longs(), (id, time) -> 0);
+    final Table<Long, Long> offerTimes = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
 
     /** From mount version 5 on, {@link MessageNotes} records the deaths instead. */
     final Table<Long, Death> deaths = new Table<Long, Death>(
                     Codec.longs(),
                     Codec.records(Death.class),
-                    (id, death) -> 2L * death.frames().length())
+                    (_, death) -> 2L * death.frames().length())
             .compactedBy(death -> new Death(death.time(), death.frames().intern()));
 
     MessageHistory(ReplicatedState state, QueueState queues) {

@@ -44,7 +44,7 @@ public final class MessageNotes {
     public record Note(long time, long zxid, long cause, long frames, boolean waiting) {}
 
     final Table<Long, Note> notes =
-            new Table<>(Codec.longs(), Codec.records(Note.class), (id, note) -> note.waiting() ? ROW_BYTES : 0);
+            new Table<>(Codec.longs(), Codec.records(Note.class), (_, note) -> note.waiting() ? ROW_BYTES : 0);
     final SharedTexts texts = new SharedTexts();
     private final ReplicatedState state;
 

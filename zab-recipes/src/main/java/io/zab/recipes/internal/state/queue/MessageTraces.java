@@ -40,7 +40,7 @@ public final class MessageTraces extends RecipeState<TracedOffer> implements Rec
     private final QueueState queues;
     /** By message id. */
     private final Table<Long, Row> traces = new Table<Long, Row>(
-                    Codec.longs(), Codec.records(Row.class), (id, row) -> row.charge(), (id, row) -> row.queue())
+                    Codec.longs(), Codec.records(Row.class), (_, row) -> row.charge(), (_, row) -> row.queue())
             .compactedBy(Row::compact);
 
     private final Map<String, TreeSet<Long>> idsByNamespace = new HashMap<>();
@@ -67,7 +67,7 @@ public final class MessageTraces extends RecipeState<TracedOffer> implements Rec
 
     private void index(Long id, Row row) {
         idsByNamespace
-                .computeIfAbsent(Namespace.nameIn(row.queue()), any -> new TreeSet<>())
+                .computeIfAbsent(Namespace.nameIn(row.queue()), _ -> new TreeSet<>())
                 .add(id);
     }
 
@@ -110,7 +110,7 @@ public final class MessageTraces extends RecipeState<TracedOffer> implements Rec
     void forget(long id) {
         Row row = traces.remove(id);
         if (row != null) {
-            idsByNamespace.computeIfPresent(Namespace.nameIn(row.queue()), (namespace, ids) -> {
+            idsByNamespace.computeIfPresent(Namespace.nameIn(row.queue()), (_, ids) -> {
                 ids.remove(id);
                 return ids.isEmpty() ? null : ids;
             });

@@ -22,7 +22,7 @@ final class SharedTexts {
         }
     }
 
-    final Table<Long, String> table = new Table<>(Codec.longs(), Codec.strings(), (id, text) -> charge(text));
+    final Table<Long, String> table = new Table<>(Codec.longs(), Codec.strings(), (_, text) -> charge(text));
     private final Map<String, Uses> byText = new HashMap<>();
 
     private static long charge(String text) {
@@ -52,7 +52,7 @@ final class SharedTexts {
 
     void retain(long id) {
         if (id != NONE) {
-            byText.computeIfAbsent(table.require(id), text -> new Uses(id)).count++;
+            byText.computeIfAbsent(table.require(id), _ -> new Uses(id)).count++;
         }
     }
 

@@ -22,8 +22,7 @@ public final class TimedOffers extends RecipeState<TimedOfferCommand> {
 
     private final QueueState queues;
     /** By message id. */
-    private final Table<Long, Long> times =
-            new Table<>(Codec.longs(), Codec.longs(), (id, time) -> Charges.TIMER_BYTES);
+    private final Table<Long, Long> times = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> Charges.TIMER_BYTES);
 
     private final TreeSet<Due> pending =
             new TreeSet<>(Comparator.comparingLong(Due::time).thenComparingLong(Due::id));

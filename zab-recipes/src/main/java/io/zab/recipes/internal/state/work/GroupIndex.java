@@ -37,12 +37,12 @@ public final class GroupIndex {
 
     void addWorker(ClaimId claim, long key) {
         workers.put(claim, new Share());
-        claimsByKey.computeIfAbsent(key, any -> new TreeSet<>()).add(claim);
+        claimsByKey.computeIfAbsent(key, _ -> new TreeSet<>()).add(claim);
     }
 
     void removeWorker(ClaimId claim, long key) {
         workers.remove(claim);
-        claimsByKey.computeIfPresent(key, (any, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
+        claimsByKey.computeIfPresent(key, (_, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
     }
 
     /** Returns the newest claim of an existing worker. */
@@ -103,7 +103,7 @@ public final class GroupIndex {
     }
 
     private static <T> void toggle(Map<String, TreeSet<T>> sets, String key, T element, boolean present) {
-        TreeSet<T> set = sets.computeIfAbsent(key, any -> new TreeSet<>());
+        TreeSet<T> set = sets.computeIfAbsent(key, _ -> new TreeSet<>());
         toggle(set, element, present);
         if (set.isEmpty()) {
             sets.remove(key);

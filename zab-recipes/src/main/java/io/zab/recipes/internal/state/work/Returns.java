@@ -28,7 +28,7 @@ public final class Returns {
         index.parked.forEach((home, pieces) -> {
             if (work.extension().isAwaited(group, home)) {
                 pending = true;
-                add(pieces, workerNamed(home, any -> true), limit);
+                add(pieces, workerNamed(home, _ -> true), limit);
             } else {
                 unreserved.add(pieces);
             }

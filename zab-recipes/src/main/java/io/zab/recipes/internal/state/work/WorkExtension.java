@@ -35,13 +35,13 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
 
     private final WorkState work;
     private final Table<ClaimId, Named> named =
-            new Table<>(ClaimId.CODEC, Codec.records(Named.class), (claim, row) -> charge(row.name()));
+            new Table<>(ClaimId.CODEC, Codec.records(Named.class), (_, row) -> charge(row.name()));
     /** The running grace periods, by the order of the worker that left. That is also the id of the timer. */
     private final Table<Long, Name> absences =
-            new Table<>(Codec.longs(), Codec.records(Name.class), (order, name) -> charge(name));
+            new Table<>(Codec.longs(), Codec.records(Name.class), (_, name) -> charge(name));
     /** By item id. */
     private final Table<Long, String> homes =
-            new Table<>(Codec.longs(), Codec.strings(), (item, worker) -> Charges.ofRow(worker));
+            new Table<>(Codec.longs(), Codec.strings(), (_, worker) -> Charges.ofRow(worker));
 
     /** By order. No map is empty. */
     private final Map<Name, TreeMap<Long, ClaimId>> claimsByName = new HashMap<>();
@@ -164,7 +164,7 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
             return;
         }
         Name name = row.name();
-        claimsByName.computeIfPresent(name, (any, claims) -> {
+        claimsByName.computeIfPresent(name, (_, claims) -> {
             claims.remove(row.order());
             return claims.isEmpty() ? null : claims;
         });
@@ -190,7 +190,7 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
     }
 
     private void index(ClaimId claim, Named row) {
-        claimsByName.computeIfAbsent(row.name(), any -> new TreeMap<>()).put(row.order(), claim);
+        claimsByName.computeIfAbsent(row.name(), _ -> new TreeMap<>()).put(row.order(), claim);
     }
 
     @Override

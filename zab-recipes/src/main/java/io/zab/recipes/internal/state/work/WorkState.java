@@ -41,20 +41,17 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
     public record Member(String group, long key, int capacity, int load, boolean draining) {}
 
     private final Table<String, Settings> groups = new Table<>(
-            Codec.strings(),
-            Codec.records(Settings.class),
-            (name, settings) -> Charges.ofRow(name),
-            (name, row) -> name);
+            Codec.strings(), Codec.records(Settings.class), (name, _) -> Charges.ofRow(name), (name, _) -> name);
     private final Table<ClaimId, Member> workers = new Table<>(
             ClaimId.CODEC,
             Codec.records(Member.class),
-            (claim, worker) -> Charges.ofRow(worker.group()),
-            (claim, row) -> row.group());
+            (_, worker) -> Charges.ofRow(worker.group()),
+            (_, row) -> row.group());
     private final Table<Long, Item> items = new Table<>(
             Codec.longs(),
             Codec.records(Item.class),
-            (id, item) -> charge(item.group(), item.name()),
-            (id, row) -> row.group());
+            (_, item) -> charge(item.group(), item.name()),
+            (_, row) -> row.group());
     private final Map<String, GroupIndex> indexes = new TreeMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changedGroups = new LinkedHashSet<>();
@@ -323,7 +320,7 @@ public final class WorkState extends RecipeState<WorkCommand> implements RecipeS
     }
 
     private GroupIndex index(String group) {
-        return indexes.computeIfAbsent(group, any -> new GroupIndex());
+        return indexes.computeIfAbsent(group, _ -> new GroupIndex());
     }
 
     private void indexWorker(ClaimId claim) {

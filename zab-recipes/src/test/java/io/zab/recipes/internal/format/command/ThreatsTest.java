@@ -62,7 +62,7 @@ class ThreatsTest {
                 .flatMap(type -> Samples.recordsOf(type).stream())
                 .collect(Collectors.partitioningBy(
                         type -> threatens(
-                                NODE, (Command) Samples.of(type, "", (any, name) -> name.equals("peer") ? NODE : null)),
+                                NODE, (Command) Samples.of(type, "", (_, name) -> name.equals("peer") ? NODE : null)),
                         Collectors.mapping(type -> type.getName().replaceFirst(".*\\.", ""), Collectors.toList())));
 
         assertThat(found.get(true)).containsExactlyInAnyOrderElementsOf(names(THREATS));

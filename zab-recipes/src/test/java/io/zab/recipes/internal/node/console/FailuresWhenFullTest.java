@@ -112,7 +112,7 @@ class FailuresWhenFullTest {
                         .forEach(i -> queue.fail(queue.take(), Duration.ofSeconds(1), i % 3 + CAUSE)),
                 () -> old.advance(Duration.ofSeconds(11)),
                 () -> IntStream.range(0, 30).forEach(i -> queue.fail(queue.take(), Duration.ZERO, i % 5 + CAUSE)),
-                () -> IntStream.range(0, 10).forEach(i -> old.await(queue.take().ack())),
+                () -> IntStream.range(0, 10).forEach(_ -> old.await(queue.take().ack())),
                 () -> old.await(queue.perform(OperatorAction.DISCARD_ALL, queue.seen())));
 
         for (Runnable step : steps) {

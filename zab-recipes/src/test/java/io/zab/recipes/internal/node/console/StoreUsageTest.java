@@ -27,7 +27,7 @@ class StoreUsageTest {
     }
 
     private void set(BudgetCommand command) {
-        cluster.await(cluster.zab(2).process().submit(null, command, result -> true));
+        cluster.await(cluster.zab(2).process().submit(null, command, _ -> true));
     }
 
     private static String refusal(RecipeNode node, String namespace) {

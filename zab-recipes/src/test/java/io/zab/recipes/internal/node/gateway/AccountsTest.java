@@ -166,7 +166,7 @@ class AccountsTest {
         client.wire.down().held = true;
         put("key", 1);
         long queued = client.wire.down().queuedBytes();
-        IntStream.range(0, 20).forEach(i -> put("key", 1));
+        IntStream.range(0, 20).forEach(_ -> put("key", 1));
         assertThat(client.wire.down().queuedBytes()).isEqualTo(queued);
 
         client.wire.down().held = false;
@@ -178,7 +178,7 @@ class AccountsTest {
     void watchOutsideTheNamespacesIsReportedUntilItIsClosedOrAllowed() {
         cluster.tokens.put("own", new Rights("own", List.of("own"), List.of(), 100));
         ScriptedClient client = connect("own");
-        var leaderWatch = client.zab.election("other:chief").watch(leader -> {});
+        var leaderWatch = client.zab.election("other:chief").watch(_ -> {});
         cluster.advance(SECOND);
         assertThat(suspension(client)).contains("other:chief");
         leaderWatch.close();
@@ -242,7 +242,7 @@ class AccountsTest {
         putKeys(100, 10_000);
         ScriptedClient client = connect("a");
         Seen seen = beginStalledReset(client);
-        var resetsBeforeRead = client.zab.config().get("key1").thenApply(entry -> seen.resets.size());
+        var resetsBeforeRead = client.zab.config().get("key1").thenApply(_ -> seen.resets.size());
         cluster.run();
         client.wire.down().held = false;
         assertThat(cluster.await(resetsBeforeRead)).isZero();
@@ -270,7 +270,7 @@ class AccountsTest {
         ScriptedClient client = connect("a");
         server.stalled = true;
         var reads = IntStream.range(0, 200)
-                .mapToObj(i -> client.zab.config().list("x".repeat(30_000), "", 1))
+                .mapToObj(_ -> client.zab.config().list("x".repeat(30_000), "", 1))
                 .toList();
         cluster.advance(Duration.ofMillis(300));
         server.stalled = false;
@@ -295,7 +295,7 @@ class AccountsTest {
         ScriptedClient other = cluster.connect(3, "b");
         slow.wire.down().held = true;
         slow.wire.down().send(new byte[5 << 20]);
-        var unused = slow.zab.config().get("key");
+        var _ = slow.zab.config().get("key");
         cluster.run();
 
         assertThat(slow.wire.down().isClosed()).isTrue();
@@ -335,11 +335,11 @@ class AccountsTest {
         });
         ScriptedClient client = connect("a");
         IntStream.range(0, 100)
-                .forEach(i -> cluster.await(client.zab.counter("c").addAndGet(1)));
+                .forEach(_ -> cluster.await(client.zab.counter("c").addAndGet(1)));
         server.stalled = true;
         int before = cluster.logSize();
         var writes = IntStream.range(0, 200)
-                .mapToObj(i -> client.zab.counter("c").addAndGet(1))
+                .mapToObj(_ -> client.zab.counter("c").addAndGet(1))
                 .toList();
         cluster.run();
         assertThat(cluster.logSize() - before).isBetween(40, 60);

@@ -185,7 +185,7 @@ class GatewayTest {
         cluster.await(queue.offer("a", 0, HOUR));
         cluster.await(node.process().submit(null, new BudgetCommand.SetQuota("shop", 0), any -> any));
         var takes =
-                IntStream.range(0, 300).mapToObj(any -> queue.take(HOUR, HOUR)).toList();
+                IntStream.range(0, 300).mapToObj(_ -> queue.take(HOUR, HOUR)).toList();
         cluster.run();
         assertThat(takes).filteredOn(take -> !take.isDone()).hasSize(256);
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TaskThreadsTest {
     @Test
     void runIsGivenBackIfTheLauncherCannotStartItsThread() {
-        TaskThreads threads = new TaskThreads("thread", "job", run -> {}, Thread::new, task -> {
+        TaskThreads threads = new TaskThreads("thread", "job", _ -> {}, Thread::new, _ -> {
             throw new OutOfMemoryError("unable to create native thread");
         });
         List<Throwable> ends = new ArrayList<>();

@@ -23,7 +23,7 @@ class HandlerPoolTest {
         }
         Thread thread = new Thread(body);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((failed, failure) -> {});
+        thread.setUncaughtExceptionHandler((_, _) -> {});
         threads.add(thread);
         return thread;
     });

@@ -46,7 +46,7 @@ class QueueRecordsTest {
         cluster.await(cluster.await(queue.take(Duration.ofMinutes(1), Duration.ZERO))
                 .orElseThrow()
                 .nack(Duration.ZERO));
-        queue.consume(1, ConsumerOptions.defaults().executor(cluster.node(2)::dispatch), message -> {
+        queue.consume(1, ConsumerOptions.defaults().executor(cluster.node(2)::dispatch), _ -> {
             throw new IllegalStateException("fails");
         });
         cluster.run();

@@ -22,9 +22,8 @@ class ChangeLogTest {
 
     private record Row(List<KeyChange> changes, long charge) {}
 
-    private final Table<Long, Row> rows =
-            new Table<>(Codec.longs(), Codec.records(Row.class), (key, row) -> row.charge);
-    private final Table<Long, Long> trimmed = new Table<>(Codec.longs(), Codec.longs(), (key, row) -> 0);
+    private final Table<Long, Row> rows = new Table<>(Codec.longs(), Codec.records(Row.class), (_, row) -> row.charge);
+    private final Table<Long, Long> trimmed = new Table<>(Codec.longs(), Codec.longs(), (_, _) -> 0);
     private final ChangeLog log = new ChangeLog();
     private final Random random = new Random(1);
     private long zxid;

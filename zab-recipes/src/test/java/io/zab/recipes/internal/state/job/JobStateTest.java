@@ -38,7 +38,7 @@ class JobStateTest {
                         Records.encode(command),
                         MountHost.Lane.DIRECT,
                         RecipeHost.NEVER,
-                        (result, failure) -> applied.complete(result));
+                        (result, _) -> applied.complete(result));
         return cluster.await(applied);
     }
 

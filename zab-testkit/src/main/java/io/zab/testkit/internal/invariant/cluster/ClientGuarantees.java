@@ -47,7 +47,7 @@ final class ClientGuarantees extends Predicate {
     }
 
     private Stream stream(long request) {
-        return streams.computeIfAbsent(request >>> 32, key -> new Stream());
+        return streams.computeIfAbsent(request >>> 32, _ -> new Stream());
     }
 
     private RequestState stateOf(long request) {

@@ -45,7 +45,7 @@ final class EpochAboveAllReported extends Predicate {
     @Override
     public void delivered(ModelPeer to, Sender from, Message message) {
         if (to.role() == Role.LEADING && message instanceof Message.FollowerInfo info) {
-            reported.computeIfAbsent(to.id(), id -> new LinkedHashMap<>())
+            reported.computeIfAbsent(to.id(), _ -> new LinkedHashMap<>())
                     .put(from.peer().peerId(), new Reported(from, info.promise()));
         } else if (message instanceof Message.Notify notify && notify.state() == PeerState.LOOKING) {
             forget(to, from.peer().peerId());

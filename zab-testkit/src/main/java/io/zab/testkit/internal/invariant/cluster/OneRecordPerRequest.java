@@ -37,7 +37,7 @@ final class OneRecordPerRequest extends Predicate {
 
     private void follows(ModelPeer leader, ModelBatch batch, LogRecord record) {
         List<Position> before =
-                positions.computeIfAbsent(new Process(record.peer(), record.incarnation()), key -> new ArrayList<>());
+                positions.computeIfAbsent(new Process(record.peer(), record.incarnation()), _ -> new ArrayList<>());
         long last = 0;
         for (int i = before.size() - 1; i >= 0 && last == 0; i--) {
             Position position = before.get(i);

@@ -40,8 +40,8 @@ final class QuorumAcceptedEpochFirst extends Predicate {
     private void remember(ModelPeer peer) {
         StorageId storage = peer.storage();
         if (peer.durablePromise().leader() != null && storage != null && !peer.rolledBack()) {
-            holders.computeIfAbsent(peer.durablePromise(), key -> new TreeMap<>())
-                    .computeIfAbsent(peer.id(), key -> new LinkedHashSet<>())
+            holders.computeIfAbsent(peer.durablePromise(), _ -> new TreeMap<>())
+                    .computeIfAbsent(peer.id(), _ -> new LinkedHashSet<>())
                     .add(storage);
         }
     }

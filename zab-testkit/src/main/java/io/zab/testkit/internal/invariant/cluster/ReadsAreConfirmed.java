@@ -82,7 +82,7 @@ final class ReadsAreConfirmed extends Predicate {
         if (message instanceof Message.ReadIndex asks) {
             leads.askers.put(from.peer().peerId(), from);
             leads.asked
-                    .computeIfAbsent(from.peer().peerId(), id -> new LinkedHashMap<>())
+                    .computeIfAbsent(from.peer().peerId(), _ -> new LinkedHashMap<>())
                     .put(asks.id(), leads.heartbeats);
         } else if (message instanceof Message.HeartbeatAck ack) {
             leads.answered.merge(from, ack.sequence(), Math::max);

@@ -46,7 +46,7 @@ final class UniqueAcceptedEpoch extends Predicate {
         }
         int leader = promise.leader().value();
         Integer before =
-                promises.computeIfAbsent(storage, key -> new LinkedHashMap<>()).putIfAbsent(promise.epoch(), leader);
+                promises.computeIfAbsent(storage, _ -> new LinkedHashMap<>()).putIfAbsent(promise.epoch(), leader);
         check(
                 before == null || before == leader,
                 "%s already accepted epoch %d for peer %s",

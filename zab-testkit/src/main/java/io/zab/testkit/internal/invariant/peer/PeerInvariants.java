@@ -69,7 +69,7 @@ final class PeerInvariants {
         private boolean isDeclaredBy(Class<?> type) {
             try {
                 return type.getDeclaredMethod(name, parameters) != null;
-            } catch (NoSuchMethodException none) {
+            } catch (NoSuchMethodException _) {
                 return false;
             }
         }
