@@ -3,7 +3,7 @@ package io.zab.examples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.json.JsonReader;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.server.program.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package io.zab.http;
 
+import io.zab.http.internal.page.Browser;
+import io.zab.http.internal.page.OperatorVisit;
 import io.zab.recipes.Coordination;
-import io.zab.server.page.Browser;
-import io.zab.server.page.OperatorVisit;
 import io.zab.testkit.transport.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.embedded.TestServer;
-import io.zab.server.http.RawClient;
-import io.zab.server.http.RawClient.Reply;
+import io.zab.http.internal.http.RawClient;
+import io.zab.http.internal.http.RawClient.Reply;
 import io.zab.spring.AutoConfigureZab;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;

@@ -13,9 +13,7 @@
  *   kv        the key-value state machine; /kv, /dump and /entries
  * </pre>
  *
- * <p>The HTTP server and the other routes are in the module zab-http-core, which {@code io.zab.server.port} maps.
- *
- * <p>The loggers are named {@code io.zab.examples.*}, because existing logging configurations use those names.
+ * <p>The HTTP server and the other routes are in the module zab-http-core, which {@code io.zab.http.internal.port} maps.
  */
 @NullMarked
 package io.zab.server;

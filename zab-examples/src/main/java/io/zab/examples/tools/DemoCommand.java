@@ -7,7 +7,7 @@ import io.zab.examples.tools.demo.HistoryDemo;
 import io.zab.examples.tools.demo.HistorySummary;
 import io.zab.examples.tools.demo.WebDemo;
 import io.zab.examples.tools.machine.Folders;
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;

@@ -5,8 +5,8 @@ import static io.zab.examples.compatibility.ProcessUpgrade.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.http.internal.Waits;
 import io.zab.server.ChildJvm;
-import io.zab.server.Waits;
 import io.zab.transport.netty.Tls;
 import java.io.File;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.zab.server.cli;
 
 import io.zab.Backups;
 import io.zab.Zxid;
-import io.zab.server.admin.BackupRoute;
-import io.zab.server.json.Json;
+import io.zab.http.internal.admin.BackupRoute;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.storage.disk.NewFile;

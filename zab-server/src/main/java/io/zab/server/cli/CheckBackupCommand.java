@@ -2,9 +2,9 @@ package io.zab.server.cli;
 
 import io.zab.Backups;
 import io.zab.Zxid;
+import io.zab.http.internal.json.Json;
 import io.zab.server.cli.BackupSurvey.Backup;
 import io.zab.server.cli.BackupSurvey.Cluster;
-import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;

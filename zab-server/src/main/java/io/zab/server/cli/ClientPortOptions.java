@@ -2,9 +2,9 @@ package io.zab.server.cli;
 
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Values;
-import io.zab.server.access.ApiSecurity;
+import io.zab.http.internal.access.ApiSecurity;
+import io.zab.http.internal.port.Addresses;
 import io.zab.server.node.ClientService;
-import io.zab.server.port.Addresses;
 import io.zab.server.program.Command;
 import java.io.IOException;
 import java.net.InetSocketAddress;

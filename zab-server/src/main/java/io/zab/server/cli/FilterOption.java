@@ -1,6 +1,6 @@
 package io.zab.server.cli;
 
-import io.zab.server.http.Keys;
+import io.zab.http.internal.http.Keys;
 import picocli.CommandLine;
 
 /** The option {@code --filter} of a list. */

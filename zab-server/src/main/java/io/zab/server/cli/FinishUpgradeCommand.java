@@ -1,6 +1,6 @@
 package io.zab.server.cli;
 
-import io.zab.server.admin.UpgradeRoute;
+import io.zab.http.internal.admin.UpgradeRoute;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import picocli.CommandLine;

@@ -1,8 +1,8 @@
 package io.zab.server.cli;
 
+import io.zab.http.internal.http.Keys;
+import io.zab.http.internal.json.Json;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.http.Keys;
-import io.zab.server.json.Json;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.util.Base64;

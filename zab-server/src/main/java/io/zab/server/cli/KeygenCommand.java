@@ -1,6 +1,6 @@
 package io.zab.server.cli;
 
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;

@@ -2,7 +2,7 @@ package io.zab.server.cli;
 
 import io.zab.PeerId;
 import io.zab.VoterChange;
-import io.zab.server.admin.MembersRoute;
+import io.zab.http.internal.admin.MembersRoute;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;

@@ -4,7 +4,7 @@ import io.zab.NodeListener;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.RoleChange;
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.zookeeper.ZkServer;

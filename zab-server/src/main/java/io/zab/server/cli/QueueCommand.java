@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import io.zab.http.internal.recipes.RecipeRoutes;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.server.client.NodeClient.Answer;
@@ -7,7 +8,6 @@ import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.recipes.RecipeRoutes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.zab.server.cli;
 
+import io.zab.http.internal.http.Keys;
+import io.zab.http.internal.json.Json;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.recipes.internal.node.console.ScheduleText;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.http.Keys;
-import io.zab.server.json.Json;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;

@@ -3,7 +3,7 @@ package io.zab.server.cli;
 import io.zab.Backups;
 import io.zab.StoredTransaction;
 import io.zab.Zxid;
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;

@@ -2,8 +2,8 @@ package io.zab.server.cli;
 
 import io.zab.Backups;
 import io.zab.Zxid;
+import io.zab.http.internal.json.Json;
 import io.zab.runtime.mount.SnapshotMounts;
-import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;

@@ -1,6 +1,6 @@
 package io.zab.server.cli;
 
-import io.zab.server.admin.LeaderRoute;
+import io.zab.http.internal.admin.LeaderRoute;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;

@@ -1,7 +1,7 @@
 package io.zab.server.cli;
 
-import io.zab.server.http.Keys;
-import io.zab.server.json.Json;
+import io.zab.http.internal.http.Keys;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.util.List;

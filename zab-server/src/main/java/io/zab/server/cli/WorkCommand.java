@@ -1,13 +1,13 @@
 package io.zab.server.cli;
 
+import io.zab.http.internal.json.Json;
+import io.zab.http.internal.recipes.Ttl;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.json.Json;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.StopRequest;
 import io.zab.server.program.Terminal;
-import io.zab.server.recipes.Ttl;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.zab.server.client;
 
-import io.zab.server.http.HttpServer;
+import io.zab.http.internal.http.HttpServer;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;

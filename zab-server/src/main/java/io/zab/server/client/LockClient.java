@@ -1,8 +1,8 @@
 package io.zab.server.client;
 
 import io.zab.concurrent.LeaseClock;
+import io.zab.http.internal.http.Keys;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.http.Keys;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.zab.server.client;
 
-import io.zab.server.http.Keys;
-import io.zab.server.json.JsonReader;
+import io.zab.http.internal.http.Keys;
+import io.zab.http.internal.json.JsonReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

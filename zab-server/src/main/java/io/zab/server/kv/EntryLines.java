@@ -1,7 +1,7 @@
 package io.zab.server.kv;
 
-import io.zab.server.http.Response;
-import io.zab.server.json.Json;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

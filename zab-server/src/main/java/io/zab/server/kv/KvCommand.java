@@ -1,7 +1,7 @@
 package io.zab.server.kv;
 
 import io.zab.Zxid;
-import io.zab.server.http.Keys;
+import io.zab.http.internal.http.Keys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

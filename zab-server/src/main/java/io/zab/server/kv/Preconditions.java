@@ -1,9 +1,9 @@
 package io.zab.server.kv;
 
 import io.zab.Zxid;
-import io.zab.server.http.Request;
-import io.zab.server.http.Response;
-import io.zab.server.json.Json;
+import io.zab.http.internal.http.Request;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.json.Json;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.zab.server.zookeeper;
 
-import io.zab.server.page.ZkReport;
-import io.zab.server.page.ZkReport.Client;
+import io.zab.http.internal.page.ZkReport;
+import io.zab.http.internal.page.ZkReport.Client;
 import io.zab.zookeeper.ZkConnection;
 import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.ZkStatus;

@@ -5,7 +5,7 @@ import io.zab.VoterMismatchException;
 import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
-import io.zab.server.http.Periodic;
+import io.zab.http.internal.http.Periodic;
 import io.zab.server.kv.KvStore;
 import io.zab.server.node.NodeRuntime;
 import io.zab.zookeeper.ZkServer;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
 import io.zab.Storage;
+import io.zab.http.internal.admin.BackupRoute;
+import io.zab.http.internal.http.HttpServer;
+import io.zab.http.internal.http.RawClient;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.recipes.Coordination;
-import io.zab.server.admin.BackupRoute;
 import io.zab.server.client.NodeClient;
-import io.zab.server.http.HttpServer;
-import io.zab.server.http.RawClient;
-import io.zab.server.http.Response;
-import io.zab.server.json.JsonReader;
 import io.zab.server.kv.KvStore;
 import io.zab.server.kv.StoreRoutes;
 import io.zab.testkit.cluster.TestCluster;

@@ -4,8 +4,8 @@ import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.recipes.Coordination;
-import io.zab.server.json.JsonReader;
 import io.zab.testkit.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
+import io.zab.http.internal.http.RawClient;
 import io.zab.recipes.Hold;
-import io.zab.server.http.RawClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

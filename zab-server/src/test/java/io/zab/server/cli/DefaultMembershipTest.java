@@ -9,7 +9,7 @@ import io.zab.Storage;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.kv.KvStore;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;

@@ -2,7 +2,7 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;

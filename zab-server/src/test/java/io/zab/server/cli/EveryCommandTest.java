@@ -3,13 +3,13 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
+import io.zab.http.internal.json.JsonReader;
+import io.zab.http.internal.recipes.ConsoleData;
 import io.zab.recipes.Hold;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.Schedule;
 import io.zab.server.cli.OperatedCluster.Kind;
-import io.zab.server.json.JsonReader;
 import io.zab.server.program.Terminal;
-import io.zab.server.recipes.ConsoleData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.embedded.Zab;
+import io.zab.http.internal.http.RawClient;
+import io.zab.http.internal.recipes.ConsoleData;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.WorkQueue;
-import io.zab.server.http.RawClient;
-import io.zab.server.recipes.ConsoleData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Zxid;
-import io.zab.server.http.RawClient;
-import io.zab.server.json.JsonReader;
-import io.zab.server.page.NodeReport;
+import io.zab.http.internal.http.RawClient;
+import io.zab.http.internal.json.JsonReader;
+import io.zab.http.internal.page.NodeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,10 +2,10 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.http.internal.json.JsonReader;
+import io.zab.http.internal.recipes.ServedCluster;
 import io.zab.server.ChildJvm;
 import io.zab.server.Main;
-import io.zab.server.json.JsonReader;
-import io.zab.server.recipes.ServedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

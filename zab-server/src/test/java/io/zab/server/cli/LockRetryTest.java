@@ -2,9 +2,9 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.HttpServer;
-import io.zab.server.http.Response;
-import io.zab.server.json.Json;
+import io.zab.http.internal.http.HttpServer;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.ExitStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

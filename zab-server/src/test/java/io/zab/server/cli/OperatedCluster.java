@@ -10,7 +10,7 @@ import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.Zxid;
 import io.zab.embedded.Zab;
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.zookeeper.Clients;
 import java.io.DataInputStream;
 import java.io.IOException;

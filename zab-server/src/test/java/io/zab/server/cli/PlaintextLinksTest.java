@@ -2,7 +2,7 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.program.ExitStatus;
 import io.zab.testkit.transport.FreePorts;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.message.BatchBuilder;
 import io.zab.message.EpochEnds;
 import io.zab.message.Promise;
@@ -16,7 +17,6 @@ import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import io.zab.server.ChildJvm;
 import io.zab.server.Main;
-import io.zab.server.json.JsonReader;
 import io.zab.storage.DiskStore;
 import io.zab.storage.disk.FileDisk;
 import java.io.IOException;

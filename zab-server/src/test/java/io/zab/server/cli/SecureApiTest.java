@@ -3,9 +3,9 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.ChildJvm;
 import io.zab.server.Main;
-import io.zab.server.http.RawClient;
 import io.zab.transport.netty.keys.HttpsFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.json.JsonReader;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.server.program.ExitStatus;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.page.Browser;
+import io.zab.http.internal.page.Browser;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

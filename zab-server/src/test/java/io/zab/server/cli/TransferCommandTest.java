@@ -2,8 +2,8 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.client.NodeClient;
-import io.zab.server.http.RawClient;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.server.Main;
-import io.zab.server.json.JsonReader;
 import io.zab.server.kv.Condition;
 import io.zab.server.kv.KvCommand;
 import io.zab.server.kv.KvStore;

@@ -2,8 +2,8 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.RawClient;
-import io.zab.server.json.JsonReader;
+import io.zab.http.internal.http.RawClient;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.server.zookeeper.Clients;
 import io.zab.transport.netty.Tls;
 import io.zab.zookeeper.ZkTreeWriter;

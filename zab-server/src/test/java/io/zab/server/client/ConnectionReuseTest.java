@@ -15,7 +15,7 @@ import com.sun.jdi.event.EventSet;
 import com.sun.jdi.event.VMDisconnectEvent;
 import com.sun.jdi.request.ClassPrepareRequest;
 import com.sun.jdi.request.EventRequest;
-import io.zab.server.http.HttpServer;
+import io.zab.http.internal.http.HttpServer;
 import io.zab.server.kv.FakeNode;
 import io.zab.server.kv.KvStore;
 import io.zab.server.kv.StoreRoutes;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.http.internal.http.HttpServer;
+import io.zab.http.internal.http.Keys;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.client.NodeClient.NotConnectedException;
-import io.zab.server.http.HttpServer;
-import io.zab.server.http.Keys;
 import io.zab.server.kv.FakeNode;
 import io.zab.server.kv.KvStore;
 import io.zab.server.kv.StoreRoutes;

@@ -3,7 +3,7 @@ package io.zab.server.deploy;
 import static io.zab.server.deploy.Documents.at;
 import static io.zab.server.deploy.Documents.list;
 
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.zab.server.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.zab.embedded.Zab;
+import io.zab.http.internal.http.RawClient;
 import io.zab.recipes.Hold;
-import io.zab.server.http.RawClient;
 import io.zab.testkit.transport.FreePorts;
 import java.io.File;
 import java.io.IOException;

@@ -3,13 +3,13 @@ package io.zab.server.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
+import io.zab.http.internal.http.RawClient;
 import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watcher;
 import io.zab.server.ChildJvm;
-import io.zab.server.http.RawClient;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

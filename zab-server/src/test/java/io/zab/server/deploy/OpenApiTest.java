@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.zab.Codec;
 import io.zab.embedded.Zab;
+import io.zab.http.internal.json.Json;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.server.client.NodeClient;
-import io.zab.server.json.Json;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;

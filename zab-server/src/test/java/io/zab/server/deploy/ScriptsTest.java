@@ -3,7 +3,7 @@ package io.zab.server.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.recipes.ServedCluster;
+import io.zab.http.internal.recipes.ServedCluster;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.ChildJvm;
 import io.zab.server.client.NodeClient;
-import io.zab.server.http.RawClient;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.net.URI;

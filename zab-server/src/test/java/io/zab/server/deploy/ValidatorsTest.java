@@ -4,7 +4,7 @@ import static io.zab.server.deploy.Documents.at;
 import static io.zab.server.deploy.Documents.map;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.json.JsonReader;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

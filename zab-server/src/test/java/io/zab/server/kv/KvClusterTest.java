@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Storage;
 import io.zab.ZabNode;
+import io.zab.http.internal.http.HttpServer;
 import io.zab.server.client.NodeClient;
-import io.zab.server.http.HttpServer;
 import io.zab.transport.InMemoryNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Zxid;
-import io.zab.server.http.Keys;
+import io.zab.http.internal.http.Keys;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

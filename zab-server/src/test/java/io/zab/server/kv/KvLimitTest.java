@@ -2,7 +2,7 @@ package io.zab.server.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.Response;
+import io.zab.http.internal.http.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

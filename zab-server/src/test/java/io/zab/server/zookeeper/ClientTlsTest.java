@@ -4,7 +4,7 @@ import static io.zab.server.zookeeper.StoreFiles.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;

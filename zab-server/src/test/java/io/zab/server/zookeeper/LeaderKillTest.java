@@ -2,9 +2,9 @@ package io.zab.server.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.ChildJvm;
 import io.zab.server.Main;
-import io.zab.server.http.RawClient;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.net.Socket;

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.zab.PeerId;
-import io.zab.server.http.RawClient;
+import io.zab.http.internal.http.RawClient;
 import io.zab.server.node.NodeRuntime;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.transport.netty.NettyTransport;

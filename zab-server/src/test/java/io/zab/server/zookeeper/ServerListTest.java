@@ -1,6 +1,6 @@
 package io.zab.server.zookeeper;
 
-import static io.zab.server.http.RawClient.await;
+import static io.zab.http.internal.http.RawClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

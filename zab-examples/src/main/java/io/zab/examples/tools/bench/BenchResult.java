@@ -1,6 +1,6 @@
 package io.zab.examples.tools.bench;
 
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import java.util.Locale;
 
 /**

@@ -1,9 +1,9 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.http.Request;
-import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
-import io.zab.server.json.Json;
+import io.zab.http.internal.http.Request;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.http.Routes;
+import io.zab.http.internal.json.Json;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;

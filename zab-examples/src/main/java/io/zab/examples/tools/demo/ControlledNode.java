@@ -1,10 +1,10 @@
 package io.zab.examples.tools.demo;
 
 import io.zab.Role;
+import io.zab.http.internal.page.MemberReport;
+import io.zab.http.internal.page.NodeReport;
+import io.zab.http.internal.page.Step;
 import io.zab.server.client.NodeClient;
-import io.zab.server.page.MemberReport;
-import io.zab.server.page.NodeReport;
-import io.zab.server.page.Step;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.zab.examples.tools.demo;
 
 import io.zab.examples.tools.demo.ControlledNode.State;
 import io.zab.examples.tools.demo.ControlledNode.View;
-import io.zab.server.admin.MembersRoute;
+import io.zab.http.internal.admin.MembersRoute;
+import io.zab.http.internal.page.MemberReport;
 import io.zab.server.client.NodeClient;
-import io.zab.server.page.MemberReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import io.zab.testkit.history.HistoryReport;
 import io.zab.testkit.history.Verdict;
 import java.util.List;

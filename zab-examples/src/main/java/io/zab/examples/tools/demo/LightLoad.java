@@ -1,9 +1,9 @@
 package io.zab.examples.tools.demo;
 
+import io.zab.http.internal.page.TrafficHistory;
 import io.zab.server.client.LockClient;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.page.TrafficHistory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.http.Request;
-import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.http.internal.http.Request;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.http.Routes;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.zab.examples.tools.demo;
 
 import io.zab.Zxid;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.server.client.NodeClient;
-import io.zab.server.json.JsonReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

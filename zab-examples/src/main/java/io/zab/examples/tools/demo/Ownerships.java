@@ -1,6 +1,6 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.json.JsonReader;
+import io.zab.http.internal.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;

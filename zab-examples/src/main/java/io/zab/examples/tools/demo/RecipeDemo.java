@@ -1,7 +1,7 @@
 package io.zab.examples.tools.demo;
 
+import io.zab.http.internal.recipes.OwnershipLog;
 import io.zab.server.client.NodeClient;
-import io.zab.server.recipes.OwnershipLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

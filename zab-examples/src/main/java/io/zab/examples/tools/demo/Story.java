@@ -1,6 +1,6 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.page.Step;
+import io.zab.http.internal.page.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

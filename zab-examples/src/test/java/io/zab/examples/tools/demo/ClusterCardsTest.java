@@ -6,9 +6,9 @@ import io.zab.Role;
 import io.zab.Zxid;
 import io.zab.examples.tools.demo.ControlledNode.State;
 import io.zab.examples.tools.demo.ControlledNode.View;
-import io.zab.server.page.NodeReport;
-import io.zab.server.page.PageState.Condition;
-import io.zab.server.page.PageState.Lag;
+import io.zab.http.internal.page.NodeReport;
+import io.zab.http.internal.page.PageState.Condition;
+import io.zab.http.internal.page.PageState.Lag;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Role;
 import io.zab.examples.tools.demo.ControlledNode.State;
+import io.zab.http.internal.http.HttpServer;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.page.MemberReport;
+import io.zab.http.internal.page.NodeReport;
+import io.zab.http.internal.page.PageRoutes;
 import io.zab.server.client.NodeClient;
-import io.zab.server.http.HttpServer;
-import io.zab.server.http.Response;
-import io.zab.server.page.MemberReport;
-import io.zab.server.page.NodeReport;
-import io.zab.server.page.PageRoutes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

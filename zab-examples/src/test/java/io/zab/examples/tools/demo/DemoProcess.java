@@ -3,11 +3,11 @@ package io.zab.examples.tools.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.examples.Main;
+import io.zab.http.internal.json.JsonReader;
+import io.zab.http.internal.page.Browser;
 import io.zab.server.ChildJvm;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.json.JsonReader;
-import io.zab.server.page.Browser;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Zxid;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.http.internal.json.JsonReader;
 import io.zab.server.client.NodeClient;
-import io.zab.server.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

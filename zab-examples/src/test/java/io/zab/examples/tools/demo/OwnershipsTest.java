@@ -2,7 +2,7 @@ package io.zab.examples.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.zab.examples.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.recipes.ServedCluster;
+import io.zab.http.internal.recipes.ServedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,8 +2,8 @@ package io.zab.examples.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.Waits;
-import io.zab.server.page.Browser;
+import io.zab.http.internal.Waits;
+import io.zab.http.internal.page.Browser;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,7 +2,7 @@ package io.zab.server.zookeeper.export;
 
 import io.zab.Zxid;
 import io.zab.concurrent.ThreadLimit;
-import io.zab.server.json.Json;
+import io.zab.http.internal.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;

@@ -1,14 +1,14 @@
 package io.zab.server.zookeeper.monitor;
 
+import io.zab.http.internal.http.Gate;
+import io.zab.http.internal.http.HttpServer;
+import io.zab.http.internal.http.LocalGate;
+import io.zab.http.internal.http.Need;
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.http.Route;
+import io.zab.http.internal.http.RouteTable;
+import io.zab.http.internal.json.Json;
 import io.zab.micrometer.ZkMetrics;
-import io.zab.server.http.Gate;
-import io.zab.server.http.HttpServer;
-import io.zab.server.http.LocalGate;
-import io.zab.server.http.Need;
-import io.zab.server.http.Response;
-import io.zab.server.http.Route;
-import io.zab.server.http.RouteTable;
-import io.zab.server.json.Json;
 import io.zab.server.node.NodeRuntime;
 import io.zab.zookeeper.ZkServer;
 import java.io.IOException;

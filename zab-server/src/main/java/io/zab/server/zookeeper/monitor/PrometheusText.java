@@ -1,6 +1,6 @@
 package io.zab.server.zookeeper.monitor;
 
-import io.zab.server.http.Response;
+import io.zab.http.internal.http.Response;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;

@@ -1,0 +1,234 @@
+package io.zab.http.internal.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Codec;
+import io.zab.http.internal.recipes.AuditLog;
+import io.zab.http.internal.recipes.ConsoleData;
+import io.zab.recipes.job.Schedule;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
+
+/** Uses the console with double clicks, with a keyboard, with odd settings and with a wrong clock. */
+@Tag("long")
+class ConsoleInputTest {
+    private static final Duration APART = Duration.ofMillis(400);
+    private static final Schedule MONTHLY = Schedule.every(Duration.ofDays(30));
+
+    private static Browser browser;
+    private PagedCluster cluster;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = new Browser();
+        browser.resize(1100, 500);
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new PagedCluster(1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private static Runnable until(String selector, String text) {
+        return () -> browser.awaitText(selector, text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void doubleClickActsOnce(boolean counted) throws Exception {
+        cluster.zab.job("report", MONTHLY).run(_ -> {});
+        ConsoleData.bury(cluster.zab, "mails", Codec.strings(), List.of("a", "b", "c"), "Timeout");
+        try (AuditLog audit = new AuditLog()) {
+            browser.open(cluster.url("#jobs?"));
+            browser.doubleClick("[data-operation=trigger]", APART, counted, until("#console-list", "succeeded"));
+            browser.doubleClick("[data-operation=pause]", APART, counted, until("#console-list", "Resume"));
+            browser.open(cluster.url("#dead?mails"));
+            browser.doubleClick("[data-operation=redrive]", APART, counted, until("#console-range", "2 of 2"));
+
+            // A deliberate click follows, so any action of the second clicks has been sent before it.
+            browser.click("[data-operation=discard]");
+            browser.click("dialog .confirm");
+            browser.awaitText("#console-result", "Done: discard message");
+            assertThat(audit.actions())
+                    .extracting(action -> action.substring(0, action.indexOf(' ')))
+                    .containsExactly("trigger", "pause", "redrive", "discard");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void doubleClickOnChangeLeavesTheFocusInTheField(boolean counted) throws Exception {
+        cluster.zab.config().as(Codec.strings()).put("limit", "low").get();
+        browser.open(cluster.url("#settings?"));
+
+        browser.doubleClick("tr [data-operation=set]", APART, counted, until("dialog", "Change limit"));
+
+        browser.press(Keys.END + "er");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result", "Done: change setting limit.");
+        assertThat(cluster.zab.config().get("limit").get().orElseThrow().value(Codec.strings()))
+                .isEqualTo("lower");
+    }
+
+    @Test
+    void repeatedFailureLeavesTheNameInTheEarlierResult() throws Exception {
+        cluster.zab.job("report", MONTHLY).pause().get();
+        browser.open(cluster.url("#jobs?"));
+        browser.awaitText("#console-range", "1 of 1");
+        cluster.down = true;
+        // The page removes a failure after some seconds of this clock.
+        browser.run("performance.now = () => 0");
+
+        browser.click("[data-operation=resume]");
+        browser.awaitText("#console-result", "Outcome unknown");
+        browser.click("[data-operation=resume]");
+
+        assertThat(browser.await("#console-result p", lines -> lines.size() == 2))
+                .allMatch(line -> line.contains("resume job report"));
+    }
+
+    @Test
+    void heldEnterActsOnceAndTheFocusMovesToTheNextRow() throws Exception {
+        var queue = ConsoleData.bury(cluster.zab, "mails", Codec.strings(), List.of("a", "b", "c"), "Timeout");
+        browser.open(cluster.url("#dead?mails"));
+        browser.awaitText("#console-range", "3 of 3");
+        browser.run("document.querySelector('[data-operation=redrive]').focus()");
+
+        browser.holdEnter(until("#console-range", "2 of 2"));
+
+        assertThat(browser.texts("tr:first-child :focus")).containsExactly("Redrive");
+        assertThat(browser.texts("[aria-busy=true]")).isEmpty();
+        assertThat(queue.stats().get().dead()).isEqualTo(2);
+    }
+
+    @Test
+    void focusStaysVisibleAndInPlace() throws Exception {
+        for (int i = 10; i < 30; i++) {
+            cluster.zab.job("job-" + i, MONTHLY).pause().get();
+        }
+        browser.open(cluster.url("#jobs?"));
+        browser.awaitText("#console-range", "20 of 20");
+        browser.click("#filter");
+        for (int i = 0; i < 24; i++) {
+            browser.press(Keys.TAB);
+            assertFocusIsVisible();
+        }
+        browser.press(Keys.ENTER);
+        browser.awaitText("tr:nth-child(12) :focus", "Pause");
+        assertFocusIsVisible();
+
+        cluster.zab.lock("a").acquireBlocking();
+        cluster.zab.lock("b").acquireBlocking();
+        browser.open(cluster.url("#holds?"));
+        browser.click("[data-operation=release]");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-range", "1 of 1");
+        browser.awaitText("tr :focus", "Release");
+
+        var queue = cluster.zab.queue("mails", Codec.strings());
+        queue.offer("a").get();
+        browser.open(cluster.url("#queues?"));
+        browser.awaitText("#console-list", "Messages");
+        browser.run("document.querySelector('#console-list a').focus()");
+        queue.offer("b").get();
+        browser.awaitText("#console-list td:nth-child(2)", "2");
+        assertThat(browser.focused()).isEqualTo("Messages");
+    }
+
+    private static void assertFocusIsVisible() {
+        assertThat(browser.run("""
+                const box = document.activeElement.getBoundingClientRect();
+                return document.elementFromPoint(box.x + box.width / 2, box.bottom - 1) === document.activeElement""")).isEqualTo(true);
+    }
+
+    @Test
+    void settingShowsItsBlanksCanBeDeletedAndStaysEditableWhenEmpty() throws Exception {
+        var settings = cluster.zab.config().as(Codec.strings());
+        settings.put("limit", "").get();
+        browser.open(cluster.url("#settings?"));
+        browser.click("#console-tools button");
+        browser.click("dialog input");
+        browser.press("limit ");
+        browser.click("dialog .confirm");
+        browser.await("#console-list b", List.of("limit", "limit␣")::equals);
+        browser.screenshot("console-odd-settings");
+
+        browser.click("tr:nth-child(2) [data-operation=delete]");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result", "Done: delete setting limit␣.");
+        assertThat(cluster.zab.config().get("limit ").get()).isEmpty();
+
+        browser.awaitText("#console-range", "1 of 1");
+        browser.click("tr [data-operation=set]");
+        browser.click("textarea");
+        browser.press("high");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result", "Done: change setting limit.");
+        assertThat(cluster.zab.config().get("limit").get().orElseThrow().value(Codec.strings()))
+                .isEqualTo("high");
+    }
+
+    @Test
+    void releasedLockOfAnHttpClientLingersUntilItIsFreed() throws Exception {
+        cluster.served.nodes().await(() -> cluster.zab.mount().activeVersion() >= 9);
+        cluster.served.send(1, "POST /locks/deploy?ttl=600000");
+        browser.open(cluster.url("#holds?"));
+        browser.click("[data-operation=release]");
+        browser.awaitText("dialog", "then lingers for about 12 min");
+
+        browser.doubleClick("dialog .confirm", APART, false, until("#console-list", "Free now"));
+
+        browser.awaitText("#console-result", "Done: release deploy. The lock lingers for about 12 min");
+        browser.screenshot("console-lingering");
+        browser.click("[data-operation=release]");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result", "Done: free deploy now.");
+        browser.awaitText("#console-range", "0 of 0");
+    }
+
+    @Test
+    void relativeTimesUseTheNodesClock() throws Exception {
+        browser.open(cluster.url("#holds?"));
+        browser.run("const real = Date.now; Date.now = () => real() + 10 * 86400000");
+        browser.awaitText("#console-range", "0 of 0");
+        cluster.zab.lock("a").acquireBlocking();
+
+        browser.await(
+                "#console-list time",
+                times -> times.size() == 1 && !times.getFirst().contains("day"));
+    }
+
+    @Test
+    void triggerBehindARunIsShownAsWaiting() {
+        cluster.zab.job("report", MONTHLY).run(_ -> new CountDownLatch(1).await());
+        browser.open(cluster.url("#jobs?"));
+        browser.click("[data-operation=trigger]");
+        assertThat(browser.awaitText("#console-list", "running")).doesNotContain("waiting");
+
+        browser.click("[data-operation=trigger]");
+
+        browser.awaitText("#console-list", "a triggered run is waiting");
+    }
+}
