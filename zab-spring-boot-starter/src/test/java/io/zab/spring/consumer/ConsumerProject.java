@@ -26,9 +26,6 @@ final class ConsumerProject {
             "zab-http",
             "zab-spring-boot-starter");
 
-    /** The version of Spring Modulith for each of the {@link #bootVersions}. */
-    private static final List<String> MODULITH_PROPERTIES = List.of("modulith.oldest.version", "modulith.version");
-
     private static final Path MODULE = Path.of("").toAbsolutePath();
     private static final Path ROOT = MODULE.getParent();
 
@@ -232,9 +229,7 @@ final class ConsumerProject {
 
     private String copyApplication(String name, String boot) throws Exception {
         String shedLock = read(MODULE.resolve("pom.xml"), "shedlock.version");
-        String modulith = read(
-                MODULE.resolve("pom.xml"),
-                MODULITH_PROPERTIES.get(bootVersions().indexOf(boot)));
+        String modulith = read(MODULE.resolve("pom.xml"), "modulith.version");
         String module = name + "-" + boot;
         Path pom = directory.resolve(Path.of("consumer", module, "pom.xml"));
         copy(MODULE.resolve("src/test/consumer").resolve(name), pom.getParent());
