@@ -48,8 +48,9 @@ public interface ClusterAdmin {
      * Returns why this node rejects writes with a {@link StorageLowException}, and what to do, or null. Its disk is low, it has
      * lost files, or the voters that are reachable and have their files are no quorum. It still serves reads and backups.
      */
-    @Nullable
-    String storageProblem();
+    default @Nullable String storageProblem() {
+        return null;
+    }
 
     /**
      * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
