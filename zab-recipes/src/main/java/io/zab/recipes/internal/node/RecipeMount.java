@@ -369,6 +369,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public void onStart(MountHost started) {
+        Sessions.warmUp();
         Duration follower = started.timeouts().followerTimeout();
         Duration lease = options.lease().orElse(follower.multipliedBy(DEFAULT_LEASE_TIMEOUTS));
         if (lease.compareTo(follower.multipliedBy(2)) < 0) {

@@ -40,6 +40,11 @@ public final class Sessions extends RecipeState<SessionCommand> {
         super(state, SessionCommand.class);
     }
 
+    /** Links the code of a suspicion on an empty state. A new leader's first writes would otherwise wait for that. */
+    public static void warmUp() {
+        new Sessions(new ReplicatedState()).apply(new SessionCommand.Suspect(SessionCommand.ALL_PEERS));
+    }
+
     public @Nullable Session get(long id) {
         return sessions.get(id);
     }
