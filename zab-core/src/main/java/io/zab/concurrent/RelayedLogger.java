@@ -1,20 +1,19 @@
 package io.zab.concurrent;
 
-import java.util.Arrays;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
-import org.slf4j.Marker;
 import org.slf4j.event.Level;
-import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MarkerIgnoringBase;
 import org.slf4j.helpers.MessageFormatter;
 
 /** The logger for code that can run on a thread that renews, elects or applies. It writes through the {@link LogRelay}, without markers. */
-@SuppressWarnings("serial") // A logger is serialized as its name.
-public final class RelayedLogger extends LegacyAbstractLogger {
+// A logger is serialized as its name. The successor of the base class is missing in SLF4J 1.7, which applications may
+// bring.
+@SuppressWarnings({"serial", "deprecation"})
+public final class RelayedLogger extends MarkerIgnoringBase {
     private final transient Logger target;
     private final transient LogRelay.Patience patience;
 
@@ -39,18 +38,19 @@ public final class RelayedLogger extends LegacyAbstractLogger {
         return new RelayedLogger(LoggerFactory.getLogger(name), LogRelay.Patience.LONG);
     }
 
-    @Override
-    protected void handleNormalizedLoggingCall(
-            Level level,
-            @Nullable Marker marker,
-            String pattern,
-            @Nullable Object @Nullable [] arguments,
-            @Nullable Throwable cause) {
-        // The caller may change its arguments before the line is written.
-        Stream<Object> texts = Stream.ofNullable(arguments)
-                .flatMap(Arrays::stream)
-                .map(value -> MessageFormatter.basicArrayFormat("{}", new Object[] {value}));
-        Object[] values = Stream.concat(texts, Stream.ofNullable(cause)).toArray();
+    /** As in SLF4J, a last argument that is an exception is the line's cause. */
+    private void log(Level level, boolean enabled, String pattern, @Nullable Object... arguments) {
+        if (!enabled) {
+            return;
+        }
+        Object[] values = new Object[arguments.length];
+        for (int i = 0; i < values.length; i++) {
+            // The caller may change its arguments before the line is written.
+            values[i] = i == values.length - 1 && arguments[i] instanceof Throwable cause
+                    ? cause
+                    : MessageFormatter.arrayFormat("{}", new Object[] {arguments[i]}, null)
+                            .getMessage();
+        }
         Map<String, String> context = MDC.getCopyOfContextMap();
         Thread caller = Thread.currentThread();
         Runnable line = () -> {
@@ -66,11 +66,6 @@ public final class RelayedLogger extends LegacyAbstractLogger {
             }
         };
         LogRelay.write(line, patience);
-    }
-
-    @Override
-    protected @Nullable String getFullyQualifiedCallerName() {
-        return null;
     }
 
     @Override
@@ -96,5 +91,130 @@ public final class RelayedLogger extends LegacyAbstractLogger {
     @Override
     public boolean isErrorEnabled() {
         return target.isErrorEnabled();
+    }
+
+    @Override
+    public void trace(String message) {
+        log(Level.TRACE, isTraceEnabled(), message);
+    }
+
+    @Override
+    public void trace(String pattern, @Nullable Object argument) {
+        log(Level.TRACE, isTraceEnabled(), pattern, argument);
+    }
+
+    @Override
+    public void trace(String pattern, @Nullable Object first, @Nullable Object second) {
+        log(Level.TRACE, isTraceEnabled(), pattern, first, second);
+    }
+
+    @Override
+    public void trace(String pattern, @Nullable Object... arguments) {
+        log(Level.TRACE, isTraceEnabled(), pattern, arguments);
+    }
+
+    @Override
+    public void trace(String message, @Nullable Throwable cause) {
+        log(Level.TRACE, isTraceEnabled(), message, cause);
+    }
+
+    @Override
+    public void debug(String message) {
+        log(Level.DEBUG, isDebugEnabled(), message);
+    }
+
+    @Override
+    public void debug(String pattern, @Nullable Object argument) {
+        log(Level.DEBUG, isDebugEnabled(), pattern, argument);
+    }
+
+    @Override
+    public void debug(String pattern, @Nullable Object first, @Nullable Object second) {
+        log(Level.DEBUG, isDebugEnabled(), pattern, first, second);
+    }
+
+    @Override
+    public void debug(String pattern, @Nullable Object... arguments) {
+        log(Level.DEBUG, isDebugEnabled(), pattern, arguments);
+    }
+
+    @Override
+    public void debug(String message, @Nullable Throwable cause) {
+        log(Level.DEBUG, isDebugEnabled(), message, cause);
+    }
+
+    @Override
+    public void info(String message) {
+        log(Level.INFO, isInfoEnabled(), message);
+    }
+
+    @Override
+    public void info(String pattern, @Nullable Object argument) {
+        log(Level.INFO, isInfoEnabled(), pattern, argument);
+    }
+
+    @Override
+    public void info(String pattern, @Nullable Object first, @Nullable Object second) {
+        log(Level.INFO, isInfoEnabled(), pattern, first, second);
+    }
+
+    @Override
+    public void info(String pattern, @Nullable Object... arguments) {
+        log(Level.INFO, isInfoEnabled(), pattern, arguments);
+    }
+
+    @Override
+    public void info(String message, @Nullable Throwable cause) {
+        log(Level.INFO, isInfoEnabled(), message, cause);
+    }
+
+    @Override
+    public void warn(String message) {
+        log(Level.WARN, isWarnEnabled(), message);
+    }
+
+    @Override
+    public void warn(String pattern, @Nullable Object argument) {
+        log(Level.WARN, isWarnEnabled(), pattern, argument);
+    }
+
+    @Override
+    public void warn(String pattern, @Nullable Object first, @Nullable Object second) {
+        log(Level.WARN, isWarnEnabled(), pattern, first, second);
+    }
+
+    @Override
+    public void warn(String pattern, @Nullable Object... arguments) {
+        log(Level.WARN, isWarnEnabled(), pattern, arguments);
+    }
+
+    @Override
+    public void warn(String message, @Nullable Throwable cause) {
+        log(Level.WARN, isWarnEnabled(), message, cause);
+    }
+
+    @Override
+    public void error(String message) {
+        log(Level.ERROR, isErrorEnabled(), message);
+    }
+
+    @Override
+    public void error(String pattern, @Nullable Object argument) {
+        log(Level.ERROR, isErrorEnabled(), pattern, argument);
+    }
+
+    @Override
+    public void error(String pattern, @Nullable Object first, @Nullable Object second) {
+        log(Level.ERROR, isErrorEnabled(), pattern, first, second);
+    }
+
+    @Override
+    public void error(String pattern, @Nullable Object... arguments) {
+        log(Level.ERROR, isErrorEnabled(), pattern, arguments);
+    }
+
+    @Override
+    public void error(String message, @Nullable Throwable cause) {
+        log(Level.ERROR, isErrorEnabled(), message, cause);
     }
 }
