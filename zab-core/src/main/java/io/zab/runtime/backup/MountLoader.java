@@ -99,8 +99,10 @@ public final class MountLoader {
     }
 
     private RuntimeException explain(Exception e) {
-        return e instanceof RuntimeException own
-                        && !(e instanceof UncheckedIOException || e instanceof StateMachineFailure)
+        if (e instanceof StateMachineFailure failure) {
+            return new ZabException("Cannot read " + source + ": " + failure.offlineMessage(), e);
+        }
+        return e instanceof RuntimeException own && !(e instanceof UncheckedIOException)
                 ? own
                 : new ZabException("Cannot read " + source + ": " + e, e);
     }

@@ -44,6 +44,7 @@ public final class MountTable {
     public static final int APPLICATION_ID_MAX = 255;
 
     private static final byte[] NO_RESULT = {};
+    private static final String LOAD_ADVICE = "Load it with the release that wrote it, or a later one";
 
     private final UnnamedMachine application;
     private final SkippedState skipped;
@@ -224,10 +225,12 @@ public final class MountTable {
                     e,
                     "Start it with a release whose codec and constructors accept every command ever proposed,"
                             + " which loses nothing");
+            String what = "the codec of " + mount.descriptor().label() + " cannot decode transaction "
+                    + transaction.zxid() + ": " + e;
             throw new StateMachineFailure(
-                    "the codec of " + mount.descriptor().label() + " cannot decode transaction " + transaction.zxid()
-                            + ": " + e + ". This node stops; its data is intact. " + advice + ". "
+                    what + ". This node stops; its data is intact. " + advice + ". "
                             + StateMachineFailure.lastResort(transaction.zxid()),
+                    what + ". " + LOAD_ADVICE,
                     e);
         }
     }
@@ -250,7 +253,10 @@ public final class MountTable {
             skipped.add(wanted, uses + "has \"" + mount.name() + "\" under that id");
             return null;
         } else if (mount.version() < wanted.version()) {
-            throw mismatch(uses + "has only version " + mount.version());
+            throw mismatch(
+                    uses + "has only version " + mount.version(),
+                    "it has version " + wanted.version() + " of " + wanted.label() + ", but the given mount has only"
+                            + " version " + mount.version() + ". " + LOAD_ADVICE);
         }
         MountVersion before = active.get(wanted.id());
         if (before == null || before.version() < wanted.version()) {
@@ -261,9 +267,14 @@ public final class MountTable {
     }
 
     static StateMachineFailure mismatch(String what) {
+        return mismatch(what, what);
+    }
+
+    private static StateMachineFailure mismatch(String what, String offlineMessage) {
         return new StateMachineFailure(
                 what + ". This node stops; its data is intact. Start it with the same state machines as the other"
                         + " nodes",
+                offlineMessage,
                 new IllegalStateException(what));
     }
 

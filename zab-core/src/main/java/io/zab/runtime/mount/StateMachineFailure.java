@@ -15,8 +15,20 @@ public final class StateMachineFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
+    private final String offlineMessage;
+
     public StateMachineFailure(String what, Throwable cause) {
+        this(what, what, cause);
+    }
+
+    StateMachineFailure(String what, String offlineMessage, Throwable cause) {
         super(what, cause);
+        this.offlineMessage = offlineMessage;
+    }
+
+    /** Returns the message for a caller that reads stored data without a node. */
+    public String offlineMessage() {
+        return offlineMessage;
     }
 
     /** Returns the remedy for a record's constructor that threw or for an unknown time zone, or else {@code otherwise}. */

@@ -11,6 +11,8 @@ import io.zab.OutcomeUnknownException;
 import io.zab.Replicated;
 import io.zab.Since;
 import io.zab.StartException;
+import io.zab.Storage;
+import io.zab.ZabException;
 import io.zab.testkit.Layouts;
 import io.zab.testkit.cluster.TestCluster;
 import java.nio.file.Path;
@@ -252,6 +254,29 @@ class RecordReleasesTest {
             assertThatThrownBy(() -> Backups.load(
                             backup, Replicated.of(1, "bank", Swapped.class).mount()))
                     .hasMessageContaining("Swapped.accounts moved");
+        }
+    }
+
+    @Test
+    void loadOfANewerReleasesDataNamesBothVersions() {
+        Path backup = temp.resolve("backup");
+        Path directory = temp.resolve("node");
+        try (var cluster = TestCluster.start(1, (_, builder) -> {
+            var bank = Replicated.of(1, "bank", Second.class);
+            builder.storage(Storage.directory(directory)).mount(bank.mount());
+            return bank;
+        })) {
+            cluster.get(1).update(Second::deposit).join();
+            cluster.node(1).admin().backup(backup, WAIT).join();
+        }
+
+        for (Path source : List.of(backup, directory)) {
+            assertThatThrownBy(() -> Backups.load(
+                            source, Replicated.of(1, "bank", First.class).mount()))
+                    .isInstanceOf(ZabException.class)
+                    .hasMessage(
+                            "Cannot read " + source + ": it has version 2 of mount 1 (\"bank\"), but the given mount"
+                                    + " has only version 1. Load it with the release that wrote it, or a later one");
         }
     }
 
