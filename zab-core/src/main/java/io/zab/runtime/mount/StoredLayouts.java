@@ -72,19 +72,14 @@ record StoredLayouts(List<Entry> entries) {
         if (stored.stream().anyMatch(entry -> contentOf(entry.layout()).equals(contentOf(now)))) {
             return Optional.empty();
         }
-        List<Entry> earlier = stored.stream()
-                .filter(entry -> entry.type().equals(type.getName()))
-                .toList();
-        if (earlier.isEmpty()) {
-            earlier =
-                    stored.stream().filter(entry -> hasBecome(entry, type, now)).toList();
-        }
         String change =
                 type.getName() + " has changed since the snapshot was written, so this release would misread it";
         String override = "pass Codec.records a new record whose only component is a " + type.getSimpleName();
-        return earlier.size() == 1
-                ? refusal(change, override, earlier.getFirst().layout(), now)
-                : Optional.empty();
+        // A class of another name may read other bytes, however much it resembles a stored one.
+        return stored.stream()
+                .filter(entry -> entry.type().equals(type.getName()))
+                .findFirst()
+                .flatMap(entry -> refusal(change, override, entry.layout(), now));
     }
 
     /** Returns why the mount must not decode the commands that follow the snapshot in a salvaged backup. */
@@ -108,29 +103,9 @@ record StoredLayouts(List<Entry> entries) {
                         + ". If this release is the correct one, " + override);
     }
 
-    /** Returns whether a stored class is gone, and the given one has its simple name, or its components in another order. */
-    private static boolean hasBecome(Entry stored, Class<?> type, CodecLayout now) {
-        String name = stored.type();
-        String simpleName = name.substring(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
-        if (!simpleName.equals(type.getSimpleName())
-                && !sorted(contentOf(stored.layout())).equals(sorted(contentOf(now)))) {
-            return false;
-        }
-        try {
-            Class.forName(name, false, type.getClassLoader());
-            return false;
-        } catch (ClassNotFoundException | LinkageError _) {
-            return true;
-        }
-    }
-
     /** Omits the first line, which has the record's name. */
     private static List<String> contentOf(CodecLayout layout) {
         return layout.toString().lines().skip(1).toList();
-    }
-
-    private static List<String> sorted(List<String> lines) {
-        return lines.stream().sorted().toList();
     }
 
     private static CodecLayout layoutOf(Class<?> type) {

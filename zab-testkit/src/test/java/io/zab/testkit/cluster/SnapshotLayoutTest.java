@@ -232,6 +232,18 @@ class SnapshotLayoutTest {
         assertThat(loaded.balance).isEqualTo(20);
     }
 
+    @Test
+    void loadNamesACommandThatItsCodecCannotDecode() throws Exception {
+        var extended = ledger(EXTENDED);
+        try (ZabNode _ = builder().mount(extended).start()) {
+            extended.propose(create(type(EXTENDED, "State"), 20)).get();
+        }
+
+        assertThatThrownBy(() -> Backups.load(data, Mount.of(1, "ledger", 2, Codec.longs(), bank(FIRST))))
+                .hasMessageContainingAll("cannot decode transaction", "Load it with the release that wrote it")
+                .hasMessageNotContaining("node");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"record State(long amount, long limit) {}", EXTENDED})
     void acceptsARenameOrAMarkedAdditionAndItsRollback(String changed) throws Exception {
@@ -316,17 +328,38 @@ class SnapshotLayoutTest {
         assertThat(cluster.get(1).propose(1L).join()).isEqualTo(21);
     }
 
+    /** The release has renamed and extended the stored record, and reads a header, which no codec wrote, as a record. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "record Account(long limit, long balance) {} | Account",
-                "class Moved { record State(long balance, double limit) {} } | Moved$State"
+                "record Defaults(long limit, long balance) {} | Defaults",
+                "class Header { record State(long fee, double limit) {} } | Header$State"
             })
-    void refusesAChangedRecordThatWasAlsoRenamedOrMoved(String source, String name) throws Exception {
+    void acceptsANewRecordThatOnlyResemblesAStoredOne(String source, String name) throws Exception {
+        Bank first = new Bank(type(FIRST, "State")) {
+            @Override
+            public Snapshot snapshot() {
+                Snapshot rest = super.snapshot();
+                return out -> {
+                    out.writeLong(5000);
+                    out.writeLong(0);
+                    rest.writeTo(out);
+                };
+            }
+        };
+        run(first, 20);
+        String next = source + EXTENDED.replace("State", "Account");
+
+        assertThat(run(withHead(type(next, name), type(next, "Account")), 1)).isEqualTo(21);
+    }
+
+    @Test
+    void acceptsAMovedRecordThatReadsAPartOfTheStoredOne() throws Exception {
         run(bank(FIRST), 20);
 
-        assertRefused(mountOf(1, new Bank(type(source, name))));
+        assertThat(balanceAfterStart(streaming(type("class Moved { record State(long balance) {} }", "Moved$State"))))
+                .isEqualTo(20);
     }
 
     @Test
@@ -341,15 +374,9 @@ class SnapshotLayoutTest {
     @Test
     void acceptsAnotherRecordThatReadsAPartOfTheStoredOne() throws Exception {
         run(bank(FIRST), 20);
-        Bank streaming = new Bank(type("record Part(long balance) {}", "Part")) {
-            @Override
-            public void restore(DataInputStream in) throws IOException {
-                super.restore(in);
-                in.readLong();
-            }
-        };
 
-        assertThat(balanceAfterStart(streaming)).isEqualTo(20);
+        assertThat(balanceAfterStart(streaming(type("record Part(long balance) {}", "Part"))))
+                .isEqualTo(20);
     }
 
     /** The override for a change that is safe. Here the release has corrected two names that were mixed up. */
@@ -561,6 +588,16 @@ class SnapshotLayoutTest {
 
     private static Bank bank(String source) {
         return new Bank(type(source, "State"));
+    }
+
+    private static Bank streaming(Class<?> part) {
+        return new Bank(part) {
+            @Override
+            public void restore(DataInputStream in) throws IOException {
+                super.restore(in);
+                in.readLong();
+            }
+        };
     }
 
     private static Bank withHead(Class<?> head, Class<?> account) {
