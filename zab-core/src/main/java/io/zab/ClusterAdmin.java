@@ -48,9 +48,8 @@ public interface ClusterAdmin {
      * Returns why this node rejects writes with a {@link StorageLowException}, and what to do, or null. Its disk is low, it has
      * lost files, or the voters that are reachable and have their files are no quorum. It still serves reads and backups.
      */
-    default @Nullable String storageProblem() {
-        return null;
-    }
+    @Nullable
+    String storageProblem();
 
     /**
      * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
