@@ -50,9 +50,9 @@ final class EndpointConfiguration {
 
     @Bean
     @ConditionalOnAvailableEndpoint
-    ConsoleEndpoint zabConsoleWebEndpoint(Coordination zab, Environment environment) {
+    ConsoleEndpoint zabConsoleWebEndpoint(ZabNode node, Coordination zab, Environment environment) {
         return new ConsoleEndpoint(
-                zab, Binder.get(environment).bindOrCreate(ConsoleEndpoint.PREFIX, ConsoleEndpoint.Options.class));
+                node, zab, Binder.get(environment).bindOrCreate(ConsoleEndpoint.PREFIX, ConsoleEndpoint.Options.class));
     }
 
     @Bean

@@ -258,6 +258,29 @@ class EndpointsTest {
                 });
     }
 
+    @Test
+    void consoleWithoutAQuorumSaysSo() {
+        String secret = "0123456789abcdef";
+        String outage = "No quorum: 1 of 3 nodes is reachable, and 2 are needed. ";
+        Contexts.node(1, Contexts.peers(3), directory)
+                .withPropertyValues(
+                        EXPOSE_ALL,
+                        "zab.propose-timeout=200ms",
+                        ConsoleEndpoint.PREFIX + ".access=UNRESTRICTED",
+                        ConsoleEndpoint.PREFIX + ".secret=" + secret)
+                .run(context -> {
+                    ConsoleEndpoint console = context.getBean(ConsoleEndpoint.class);
+                    assertError(console.list("jobs", null, null, null, null, null), 409, outage);
+                    assertError(addSetting(console, secret), 409, outage);
+                    assertError(console.preview("purge", "settings", null, "shop/"), 409, outage);
+                    assertError(
+                            console.purge(SecurityContext.NONE, "purge", "settings", secret, null, "shop/", 1L),
+                            409,
+                            outage);
+                    assertError(console.list("typo", null, null, null, null, null), 404, "Use jobs");
+                });
+    }
+
     private static WebEndpointResponse<Map<String, Object>> addSetting(ConsoleEndpoint console, String secret) {
         return console.perform(SecurityContext.NONE, "set", secret, "shop/mode", 0L, null, "fast", null);
     }

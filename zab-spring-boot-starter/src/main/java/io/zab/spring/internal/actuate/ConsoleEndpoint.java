@@ -1,6 +1,11 @@
 package io.zab.spring.internal.actuate;
 
+import io.zab.DeadlinePassedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.Quorum;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.node.console.Audit;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.recipes.internal.node.console.Operations;
 import io.zab.recipes.internal.node.console.OperatorAction;
@@ -10,6 +15,8 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -36,11 +43,13 @@ public final class ConsoleEndpoint {
     /** The endpoint's own properties. A default access for all endpoints grants no action. */
     public record Options(@Nullable Access access, @Nullable String secret, boolean showValues) {}
 
+    private final ZabNode node;
     private final Coordination zab;
     private final Options options;
 
     /** Creates the endpoint. */
-    public ConsoleEndpoint(Coordination zab, Options options) {
+    public ConsoleEndpoint(ZabNode node, Coordination zab, Options options) {
+        this.node = node;
         this.zab = zab;
         this.options = options;
     }
@@ -54,7 +63,7 @@ public final class ConsoleEndpoint {
             @Nullable String after,
             @Nullable Integer max,
             @Nullable Long id) {
-        return Responses.await(null, _ -> {
+        return await(() -> {
             Listings.Query query = new Listings.Query(
                     Objects.toString(name, ""),
                     Objects.toString(filter, ""),
@@ -84,28 +93,24 @@ public final class ConsoleEndpoint {
         }
         Operations operations = new Operations(zab, Responses.actor(security));
         String target = Objects.toString(name, "");
-        return Responses.await(
-                null,
-                _ -> operations
-                        .perform(
-                                OperatorAction.named(what),
-                                target,
-                                seen == null ? Operations.ABSENT : seen,
-                                to == null ? Operations.ABSENT : to,
-                                value,
-                                Objects.toString(filter, ""))
-                        .thenApply(done -> Operations.response(target, done)));
+        return await(() -> operations
+                .perform(
+                        OperatorAction.named(what),
+                        target,
+                        seen == null ? Operations.ABSENT : seen,
+                        to == null ? Operations.ABSENT : to,
+                        value,
+                        Objects.toString(filter, ""))
+                .thenApply(done -> Operations.response(target, done)));
     }
 
     /** Describes what {@code purge/KIND} would delete. */
     @ReadOperation
     public WebEndpointResponse<Map<String, Object>> preview(
             @Selector String what, @Selector String kind, @Nullable String name, @Nullable String prefix) {
-        return Responses.await(
-                null,
-                _ -> new Listings(zab, options.showValues)
-                        .preview(selection(what, kind, name, prefix), Runnable::run)
-                        .thenApply(LinkedHashMap::new));
+        return await(() -> new Listings(zab, options.showValues)
+                .preview(selection(what, kind, name, prefix), Runnable::run)
+                .thenApply(LinkedHashMap::new));
     }
 
     /** Deletes what a preview has described. */
@@ -123,11 +128,32 @@ public final class ConsoleEndpoint {
             return new WebEndpointResponse<>(Map.of("error", denial), FORBIDDEN);
         }
         Operations operations = new Operations(zab, Responses.actor(security));
+        return await(() -> operations
+                .purge(selection(what, kind, name, prefix), seen == null ? Operations.ABSENT : seen)
+                .thenApply(count -> Map.of("count", count)));
+    }
+
+    private WebEndpointResponse<Map<String, Object>> await(Supplier<CompletableFuture<Map<String, Object>>> operation) {
         return Responses.await(
                 null,
-                _ -> operations
-                        .purge(selection(what, kind, name, prefix), seen == null ? Operations.ABSENT : seen)
-                        .thenApply(count -> Map.of("count", count)));
+                _ -> operation
+                        .get()
+                        .exceptionallyCompose(
+                                thrown -> CompletableFuture.failedFuture(withOutage(Audit.cause(thrown)))));
+    }
+
+    /** Begins the message of a timeout with the lack of a quorum, if this node sees one. The outcome stays the same. */
+    private Throwable withOutage(Throwable failure) {
+        String shortage = Quorum.shortage(node);
+        if (shortage == null) {
+            return failure;
+        }
+        String message = Quorum.MISSING + ": " + shortage + ". " + failure.getMessage();
+        return switch (failure) {
+            case DeadlinePassedException _ -> new DeadlinePassedException(message);
+            case OutcomeUnknownException _ -> new OutcomeUnknownException(message);
+            default -> failure;
+        };
     }
 
     private static Purge selection(String what, String kind, @Nullable String name, @Nullable String prefix) {
