@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the page and the commands show of a node whose disk refuses writes. */
 @Tag("integration")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes the log files that a running node has open")
 class DamagedNodeTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
 
