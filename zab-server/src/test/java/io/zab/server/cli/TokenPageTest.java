@@ -29,11 +29,13 @@ class TokenPageTest {
             URI page = URI.create("http://127.0.0.1:" + shell.port(8081));
 
             browser.open(page);
-            browser.awaitText("#summary", "Enter a token");
+            browser.awaitText("#summary", "Token needed");
             browser.screenshot("token-needed");
-            enter(browser, "wrong", "does not know");
-            enter(browser, TOKEN + "w", "lacks the right");
-            enter(browser, " " + TOKEN + "\u200B", "");
+            enter(browser, "wrong");
+            browser.awaitText("#sign-in", "does not know");
+            enter(browser, TOKEN + "w");
+            browser.awaitText("#sign-in", "lacks the right");
+            enter(browser, " " + TOKEN + "\u200B");
             browser.awaitText("#subject", "node 1 of cluster new");
             browser.open(page);
             browser.awaitText("#subject", "node 1 of cluster new");
@@ -50,9 +52,8 @@ class TokenPageTest {
         }
     }
 
-    private static void enter(Browser browser, String token, String expected) {
+    private static void enter(Browser browser, String token) {
         browser.run("document.getElementById('token').value = arguments[0];", token);
         browser.click("#sign-in button");
-        browser.awaitText("#summary", expected);
     }
 }
