@@ -60,10 +60,10 @@ perl -0pi -e '
       <email>$email</email>
     </developer>
   </developers>\n$2}s' pom.xml
-# From now on, the README and the tutorial install this release from Maven Central.
+# From now on, the README, the tutorial and the production page install this release from Maven Central.
 perl -0pi -e '
   s{<!-- unpublished -->.*?<!-- /unpublished -->\n*}{}gs;
-  s{(<artifactId>zab-[a-z-]+</artifactId>\s*<version>)[^<]+}{$1$ENV{VERSION}}g' README.md docs/tutorial.md
+  s{(<artifactId>zab-[a-z-]+</artifactId>\s*<version>)[^<]+}{$1$ENV{VERSION}}g' README.md docs/tutorial.md docs/develop/production.md
 grep -qF "<version>$VERSION<" README.md || fail "README.md shows no dependency on zab. Add one to its install section."
 git add -u
 # A dependency may have the release's version too, so the next snapshot starts from this tree.

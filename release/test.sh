@@ -30,6 +30,7 @@ git verify-tag v99.1.0
 grep -qF '<version>99.2.0-SNAPSHOT<' pom.xml
 for revision in v99.1.0 HEAD; do
   git grep -qF '<version>99.1.0<' "$revision" -- README.md
+  [[ -z $(git grep -e '-SNAPSHOT</version>' "$revision" -- README.md docs || true) ]]
   [[ -z $(git grep -e 'not on Maven Central' -e mavenLocal -e 'unpublished -->' "$revision" -- README.md || true) ]]
 done
 
