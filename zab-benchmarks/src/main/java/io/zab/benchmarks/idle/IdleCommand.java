@@ -1,15 +1,21 @@
 package io.zab.benchmarks.idle;
 
+import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.cluster.ZabMember;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.replication.JvmCluster;
 import io.zab.benchmarks.support.ChildJvm;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Subcommand;
+import io.zab.benchmarks.voter.Layout;
+import io.zab.benchmarks.voter.Product;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,11 +28,15 @@ import picocli.CommandLine.ParameterException;
 /** The {@code idle} command. */
 @Command(
         name = "idle",
-        description = "Measures the wake-ups and the CPU time of an idle node, standalone and in a cluster of three.",
+        description =
+                "Measures the wake-ups and the CPU time of an idle node, and an idle cluster beside JGroups-raft and ZooKeeper.",
         showDefaultValues = true,
         sortOptions = false)
 public final class IdleCommand extends Subcommand {
     private static final Path PROC = Path.of("/proc");
+    private static final List<Product> SYSTEMS = List.of(Product.ZAB, Product.JGROUPS, Product.ZOOKEEPER);
+    private static final int VOTERS = 3;
+    private static final int REPETITIONS = 3;
 
     @Option(names = "--warmup", description = "Idle seconds before each measurement.")
     private double warmup = 10;
@@ -50,8 +60,69 @@ public final class IdleCommand extends Subcommand {
                 "Nodes | Recipes | Wake-ups per second | CPU of zab's threads | CPU of the JVM | Threads | Heap, MiB");
         data.inSubdirectory(root -> run(1, "", root, timing)).forEach(table::add);
         data.inSubdirectory(root -> run(3, ZabMember.freePeers(), root, timing)).forEach(table::add);
-        commandLine.getOut().printf("%s; --seconds %s --warmup %s%n%s", data.describeMachine(), seconds, warmup, table);
+        MarkdownTable systems = data.inSubdirectory(root -> compare(root, timing));
+        commandLine
+                .getOut()
+                .printf("%s; --seconds %s --warmup %s%n%s%s", data.describeMachine(), seconds, warmup, table, systems);
         return 0;
+    }
+
+    /** Measures the clusters of all systems at the same time, in consecutive parts of the measured time. */
+    private static MarkdownTable compare(Path root, Timing timing) throws Exception {
+        List<JvmCluster> clusters = new ArrayList<>();
+        try {
+            for (Product system : SYSTEMS) {
+                Path folder = Files.createDirectory(root.resolve(system.toString()));
+                Layout layout = new Layout(
+                        system,
+                        Loopback.freePorts(VOTERS * Layout.PORTS_PER_VOTER),
+                        folder.toAbsolutePath().toString());
+                clusters.add(JvmCluster.start(layout, VOTERS, _ -> List.of(), List.of()));
+                clusters.getLast().awaitLeader();
+            }
+            List<Path> processes = new ArrayList<>();
+            for (JvmCluster cluster : clusters) {
+                int leader = cluster.awaitLeader().voter();
+                for (int voter : List.of(leader, (leader + 1) % VOTERS)) {
+                    processes.add(PROC.resolve(
+                            String.valueOf(cluster.jvm(voter).process().pid())));
+                }
+            }
+            Thread.sleep(timing.warmUp());
+            List<List<Double>> parts = new ArrayList<>();
+            while (parts.size() < REPETITIONS) {
+                parts.add(cpuMillisPerSecond(processes, timing.measured().dividedBy(REPETITIONS)));
+            }
+            MarkdownTable table = new MarkdownTable(1, "CPU of the JVM, ms per second | Leader | Follower");
+            for (Product system : SYSTEMS) {
+                int leader = 2 * SYSTEMS.indexOf(system);
+                table.add(
+                        system.label(),
+                        Figures.spread(parts, part -> part.get(leader)),
+                        Figures.spread(parts, part -> part.get(leader + 1)));
+            }
+            return table;
+        } finally {
+            clusters.forEach(JvmCluster::close);
+        }
+    }
+
+    private static List<Double> cpuMillisPerSecond(List<Path> processes, Duration length) throws Exception {
+        List<Map<Path, Usage>> before = new ArrayList<>();
+        long began = System.nanoTime();
+        for (Path process : processes) {
+            before.add(Usage.ofThreads(List.of(process)));
+        }
+        Thread.sleep(length);
+        long nanos = System.nanoTime() - began;
+        List<Double> used = new ArrayList<>();
+        for (int i = 0; i < processes.size(); i++) {
+            used.add(1e3
+                    * Usage.between(before.get(i), Usage.ofThreads(List.of(processes.get(i))))
+                            .jvmNanos()
+                    / nanos);
+        }
+        return used;
     }
 
     private static List<String> run(int count, String peers, Path root, Timing timing) throws Exception {

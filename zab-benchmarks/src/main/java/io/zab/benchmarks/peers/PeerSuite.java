@@ -19,6 +19,7 @@ record PeerSuite(
         Path rabbitmq,
         WarmUp warmUp,
         Timing firstMinute,
+        int starts,
         Timing timing,
         int repetitions,
         int backlog,
@@ -35,7 +36,7 @@ record PeerSuite(
         boolean cold = rows.contains(PeerRow.FIRST_MINUTE);
         List<Sample> own = new ArrayList<>();
         List<Sample> other = new ArrayList<>();
-        for (int left = cold ? repetitions : 1; left > 0; left--) {
+        for (int left = cold ? starts : 1; left > 0; left--) {
             boolean last = left == 1;
             data.inSubdirectory(home -> {
                 try (Daemons daemons = new Daemons(home)) {

@@ -37,6 +37,9 @@ public final class PeersCommand extends Subcommand {
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
 
+    @Option(names = "--starts", description = "New clusters of each system in the row first-minute.")
+    private int starts = 3;
+
     @Option(names = "--backlog", description = "Messages in each round of the row drain. The row singly uses a tenth.")
     private int backlog = 10_000;
 
@@ -50,6 +53,7 @@ public final class PeersCommand extends Subcommand {
     protected int run(CommandLine commandLine) {
         Timing timing = Timing.afterRamp(Options.duration(commandLine, "--seconds", seconds));
         Options.positive(commandLine, "--repetitions", repetitions);
+        Options.positive(commandLine, "--starts", starts);
         Options.positive(commandLine, "--backlog", backlog);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
@@ -65,7 +69,7 @@ public final class PeersCommand extends Subcommand {
             if (Daemons.isInstalled(peer.program(programs))) {
                 Report report = new Report(peer.title);
                 PeerSuite suite = new PeerSuite(
-                        peer, programs, warmUp, firstMinute, timing, repetitions, backlog, runner, report);
+                        peer, programs, warmUp, firstMinute, starts, timing, repetitions, backlog, runner, report);
                 runner.attempt(peer.title, () -> suite.run(rowsOf(peer), data));
                 out.print(report.markdown());
             } else {

@@ -6,7 +6,6 @@ import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.replication.JvmCluster;
 import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.Runner;
-import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Bookings;
 import io.zab.benchmarks.voter.Bookings.Way;
 import io.zab.benchmarks.voter.Layout;
@@ -15,11 +14,12 @@ import io.zab.benchmarks.voter.VoterJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
 
-/** Measures all rows of one system on the same three processes. */
-final class RecordCluster {
+/** The three processes on which one system runs all its rows. */
+final class RecordCluster implements AutoCloseable {
     private static final int VOTERS = 3;
 
     /** The options of the command. */
@@ -31,33 +31,37 @@ final class RecordCluster {
     private final List<RecordRow> rows;
     private final List<Way> ways;
 
-    private RecordCluster(JvmCluster cluster, Plan plan, List<RecordRow> rows, List<Way> ways) throws Exception {
-        this.cluster = cluster;
-        this.leader = cluster.awaitLeader();
+    /** Starts the processes, and fills the map. */
+    RecordCluster(Product product, List<RecordRow> rows, Plan plan, Path directory) throws Exception {
         this.plan = plan;
         this.rows = rows;
-        this.ways = ways;
-    }
-
-    static List<Measurement> measure(
-            Product product, List<RecordRow> rows, Plan plan, WarmUp warmUp, Runner runner, Path directory)
-            throws Exception {
+        ways = waysOf(product);
         List<Integer> ports = Loopback.freePorts(VOTERS * Layout.PORTS_PER_VOTER);
         Layout layout = new Layout(product, ports, directory.toAbsolutePath().toString());
         List<String> options = new ArrayList<>(plan.jvmOptions());
         options.add("-D" + VoterJvm.SEATS_PROPERTY + "=true");
-        List<Way> ways =
-                product.isPeer() ? List.of(Way.SHARED_SESSION, Way.OWN_SESSIONS) : List.of(Way.UPDATE, Way.COMMAND);
-        try (JvmCluster jvms = JvmCluster.start(layout, VOTERS, _ -> List.of(), options)) {
-            RecordCluster cluster = new RecordCluster(jvms, plan, rows, ways);
-            jvms.jvm(cluster.leader.voter()).fillSeats(cluster.leader.voter(), plan.entries());
-            warmUp.run(product.label(), cluster::runEachLoad);
-            return cluster.measureRows(runner);
+        cluster = JvmCluster.start(layout, VOTERS, _ -> List.of(), options);
+        try {
+            leader = cluster.awaitLeader();
+            cluster.jvm(leader.voter()).fillSeats(leader.voter(), plan.entries());
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
         }
     }
 
+    /** Returns the ways in which a system is measured, which are none for a system that takes no part. */
+    static List<Way> waysOf(Product product) {
+        return switch (product) {
+            case ZAB, ZAB_TLS -> List.of(Way.UPDATE, Way.COMMAND);
+            case JGROUPS, JGROUPS_NODELAY -> List.of(Way.RAFT_COMMAND);
+            case ZOOKEEPER, ZOOKEEPER_TUNED -> List.of(Way.SHARED_SESSION, Way.OWN_SESSIONS);
+            case RATIS, JRAFT -> List.of();
+        };
+    }
+
     /** Divides a turn of the warm-up among all loads, so that none is new to the compilers when it is measured. */
-    private double runEachLoad(Timing turn) throws Exception {
+    double runEachLoad(Timing turn) throws Exception {
         int loads = rows.size() * ways.size();
         Timing share =
                 new Timing(Duration.ZERO, turn.measured().dividedBy(loads).plusMillis(1));
@@ -70,12 +74,15 @@ final class RecordCluster {
         return rates / loads;
     }
 
-    private List<Measurement> measureRows(Runner runner) throws Exception {
+    /** Measures a row once in each way, if this system runs it. Another way goes first in each repetition. */
+    List<Measurement> measure(RecordRow row, int repetition, Runner runner) throws Exception {
+        List<Way> order = new ArrayList<>(rows.contains(row) ? ways : List.of());
+        Collections.rotate(order, -repetition);
         List<Measurement> measurements = new ArrayList<>();
-        for (var turn : Runner.turns(rows, _ -> ways, plan.repetitions())) {
-            Measurement result = run(turn.row(), turn.system(), Timing.afterRamp(plan.measured()));
+        for (Way way : order) {
+            Measurement result = run(row, way, Timing.afterRamp(plan.measured()));
             runner.log(
-                    turn.row() + ", " + turn.system().label(),
+                    row + ", " + way.label(),
                     Figures.number(result.perSecond()) + " per second, " + Figures.number(result.meanMillis()) + " ms");
             measurements.add(result);
         }
@@ -102,5 +109,10 @@ final class RecordCluster {
             nodes.add(node.get()); // The wait for a JVM's reply has a deadline.
         }
         return new Measurement(row, way, nodes);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
     }
 }

@@ -6,9 +6,16 @@ import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
+import io.zab.benchmarks.voter.Bookings.Way;
 import io.zab.benchmarks.voter.Product;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -19,15 +26,13 @@ import picocli.CommandLine.ParameterException;
 /** The {@code record} command. The tables go to standard output and progress to standard error. */
 @Command(
         name = "record",
-        description =
-                "Measures a replicated record's updates beside commands, and beside ZooKeeper's conditional writes.",
+        description = "Measures a replicated record's updates beside commands, and beside JGroups-raft and ZooKeeper.",
         showDefaultValues = true,
         sortOptions = false,
         footer = "%nThe exit status is 1 if a write fails or the leader changes.")
 public final class RecordCommand extends Subcommand {
     private static final List<String> HEAP = List.of("-Xms1g", "-Xmx2g");
-    private static final List<Product> SYSTEMS =
-            List.of(Product.ZAB, Product.ZAB_TLS, Product.ZOOKEEPER, Product.ZOOKEEPER_TUNED);
+    private static final String SYSTEMS = "zab or zab-tls, and optionally one setting each of jgroups and zookeeper";
 
     @Option(
             names = "--rows",
@@ -36,12 +41,8 @@ public final class RecordCommand extends Subcommand {
             description = "Rows to measure: ${COMPLETION-CANDIDATES}.")
     private List<RecordRow> rows = RecordRow.DEFAULTS;
 
-    @Option(
-            names = "--systems",
-            split = ",",
-            paramLabel = "SYSTEM",
-            description = "zab or zab-tls, and optionally zookeeper or zookeeper-tuned.")
-    private List<Product> systems = List.of(Product.ZAB, Product.ZOOKEEPER_TUNED);
+    @Option(names = "--systems", split = ",", paramLabel = "SYSTEM", description = SYSTEMS + ".")
+    private List<Product> systems = List.of(Product.ZAB, Product.JGROUPS_NODELAY, Product.ZOOKEEPER_TUNED);
 
     @Option(names = "--entries", description = "The size of the map.")
     private int entries = 100_000;
@@ -69,12 +70,12 @@ public final class RecordCommand extends Subcommand {
     private Path directory = Path.of("target", "benchmark-data");
 
     @Override
-    protected int run(CommandLine commandLine) {
-        long peers = systems.stream().filter(Product::isPeer).count();
-        if (!SYSTEMS.containsAll(systems) || peers > 1 || systems.size() - peers != 1) {
-            throw new ParameterException(
-                    commandLine,
-                    "--systems is " + systems + ". Name zab or zab-tls, and optionally zookeeper or zookeeper-tuned");
+    protected int run(CommandLine commandLine) throws Exception {
+        List<List<Way>> ways = systems.stream().map(RecordCluster::waysOf).toList();
+        if (systems.stream().allMatch(Product::isPeer)
+                || ways.contains(List.<Way>of())
+                || Set.copyOf(ways).size() < ways.size()) {
+            throw new ParameterException(commandLine, "--systems is " + systems + ". Name " + SYSTEMS);
         }
         RecordCluster.Plan plan = new RecordCluster.Plan(
                 Options.positive(commandLine, "--entries", entries),
@@ -85,19 +86,7 @@ public final class RecordCommand extends Subcommand {
         WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
         delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
-        RecordTables tables = new RecordTables();
-        for (Product system : systems) {
-            List<RecordRow> own = rows.stream()
-                    .filter(row -> !system.isPeer() || row.includesZooKeeper())
-                    .distinct()
-                    .toList();
-            if (!own.isEmpty()) {
-                runner.attempt(
-                        system.label(),
-                        () -> tables.add(data.inSubdirectory(
-                                folder -> RecordCluster.measure(system, own, plan, warmUp, runner, folder))));
-            }
-        }
+        RecordTables tables = data.inSubdirectory(root -> measure(plan, warmUp, runner, root));
         commandLine
                 .getOut()
                 .printf(
@@ -110,5 +99,43 @@ public final class RecordCommand extends Subcommand {
                         tables.markdown() + warmUp.notes())
                 .flush();
         return runner.status();
+    }
+
+    /** Warms up all systems before any is measured, and then lets them take turns. A system that fails is left out. */
+    private RecordTables measure(RecordCluster.Plan plan, WarmUp warmUp, Runner runner, Path root) {
+        List<RecordRow> selected = rows.stream().distinct().toList();
+        Map<Product, RecordCluster> clusters = new EnumMap<>(Product.class);
+        Map<Product, List<Measurement>> results = new EnumMap<>(Product.class);
+        try {
+            for (Product system : systems) {
+                List<RecordRow> own = selected.stream()
+                        .filter(row -> !system.isPeer() || row.includesPeers())
+                        .toList();
+                if (!own.isEmpty()) {
+                    runner.attempt(system.label(), () -> {
+                        Path folder = Files.createDirectory(root.resolve(system.toString()));
+                        RecordCluster cluster = new RecordCluster(system, own, plan, folder);
+                        clusters.put(system, cluster);
+                        warmUp.run(system.label(), cluster::runEachLoad);
+                        results.put(system, new ArrayList<>());
+                    });
+                }
+            }
+            for (var turn : Runner.turns(selected, _ -> systems, plan.repetitions())) {
+                List<Measurement> own = results.get(turn.system());
+                if (own != null) {
+                    RecordCluster cluster = Objects.requireNonNull(clusters.get(turn.system()));
+                    runner.attempt(
+                            turn.system().label(),
+                            () -> own.addAll(cluster.measure(turn.row(), turn.repetition(), runner)),
+                            _ -> results.remove(turn.system()));
+                }
+            }
+        } finally {
+            clusters.values().forEach(RecordCluster::close);
+        }
+        RecordTables tables = new RecordTables();
+        results.values().forEach(tables::add);
+        return tables;
     }
 }

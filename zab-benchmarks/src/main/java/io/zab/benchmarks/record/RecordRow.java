@@ -54,8 +54,8 @@ enum RecordRow {
         this.callers = callers;
     }
 
-    boolean includesZooKeeper() {
-        return this == EACH_W21 || this == ONE_KEY_W21;
+    boolean includesPeers() {
+        return this == W1 || this == EACH_W21 || this == ONE_KEY_W21;
     }
 
     /** Returns the load of each node that has callers. */

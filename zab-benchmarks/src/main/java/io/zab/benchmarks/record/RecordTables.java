@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** The tables of the {@code record} command. A row needs measurements of all its columns. */
+/** The tables of the {@code record} command. */
 final class RecordTables {
     private final List<Measurement> measurements = new ArrayList<>();
 
@@ -22,20 +23,23 @@ final class RecordTables {
                 1,
                 "Load | Update, ms | Command, ms | Ratio | Update at each node, ms | Slowest node by the mean"
                         + " | Update's p99, ms | Command's p99, ms");
-        MarkdownTable zooKeeper = new MarkdownTable(
+        List<Way> peers = Stream.of(Way.RAFT_COMMAND, Way.SHARED_SESSION, Way.OWN_SESSIONS)
+                .filter(way -> measurements.stream().anyMatch(each -> each.way() == way))
+                .toList();
+        MarkdownTable rates = new MarkdownTable(
                 1,
-                "Per second | Updates | " + Way.SHARED_SESSION.label() + " | " + Way.OWN_SESSIONS.label() + " | Ratio");
+                "Per second | Updates | Commands | "
+                        + peers.stream().map(Way::label).collect(Collectors.joining(" | ")) + " | Ratio");
         for (RecordRow row : RecordRow.values()) {
             List<Measurement> updates = select(row, Way.UPDATE);
-            List<Measurement> shared = select(row, Way.SHARED_SESSION);
             if (!updates.isEmpty()) {
                 commands.add(row.label, besideCommands(updates, select(row, Way.COMMAND)));
             }
-            if (!updates.isEmpty() && !shared.isEmpty()) {
-                zooKeeper.add(row.label, besideZooKeeper(updates, shared, select(row, Way.OWN_SESSIONS)));
+            if (!updates.isEmpty() && !peers.isEmpty() && row.includesPeers()) {
+                rates.add(row.label, besidePeers(row, peers));
             }
         }
-        return commands.toString() + zooKeeper;
+        return commands.toString() + rates;
     }
 
     private List<Measurement> select(RecordRow row, Way way) {
@@ -65,16 +69,22 @@ final class RecordTables {
                 Figures.number(Figures.median(commands, Measurement::p99Millis)));
     }
 
-    private static String besideZooKeeper(List<Measurement> updates, List<Measurement> shared, List<Measurement> own) {
-        double better =
-                Math.max(Figures.median(shared, Measurement::perSecond), Figures.median(own, Measurement::perSecond));
+    /** The ratio compares the updates with the fastest way of any peer. */
+    private String besidePeers(RecordRow row, List<Way> peers) {
+        List<Measurement> updates = select(row, Way.UPDATE);
+        double best = peers.stream()
+                .mapToDouble(way -> Figures.median(select(row, way), Measurement::perSecond))
+                .max()
+                .orElseThrow();
         return String.join(
                 " | ",
                 Figures.spread(updates, Measurement::perSecond),
-                Figures.spread(shared, Measurement::perSecond),
-                Figures.spread(own, Measurement::perSecond),
-                better == 0
+                Figures.spread(select(row, Way.COMMAND), Measurement::perSecond),
+                peers.stream()
+                        .map(way -> Figures.spread(select(row, way), Measurement::perSecond))
+                        .collect(Collectors.joining(" | ")),
+                best == 0
                         ? "-"
-                        : String.format(Locale.ROOT, "%.1f", Figures.median(updates, Measurement::perSecond) / better));
+                        : String.format(Locale.ROOT, "%.2f", Figures.median(updates, Measurement::perSecond) / best));
     }
 }

@@ -1,4 +1,4 @@
-/** Measures the updates of a replicated record beside a state machine's commands, and beside ZooKeeper's conditional writes. */
+/** Measures the updates of a replicated record beside a state machine's commands, and beside JGroups-raft and ZooKeeper. */
 @NullMarked
 package io.zab.benchmarks.record;
 

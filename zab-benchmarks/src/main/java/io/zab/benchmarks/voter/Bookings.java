@@ -15,6 +15,7 @@ public final class Bookings {
     public enum Way {
         UPDATE("update"),
         COMMAND("command"),
+        RAFT_COMMAND("JGroups-raft"),
         SHARED_SESSION("ZooKeeper, a session for each node"),
         OWN_SESSIONS("ZooKeeper, a session for each caller");
 

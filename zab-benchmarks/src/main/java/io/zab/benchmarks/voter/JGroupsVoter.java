@@ -89,7 +89,8 @@ final class JGroupsVoter implements Voter {
                 .name(names.get(index));
         // Diagnostics would open a multicast socket.
         tcp.getDiagnosticsHandler().setEnabled(false);
-        handle = new RaftHandle(channel, new Counter()).raftId(names.get(index));
+        StateMachine machine = Boolean.getBoolean(VoterJvm.SEATS_PROPERTY) ? new JGroupsSeats() : new Counter();
+        handle = new RaftHandle(channel, machine).raftId(names.get(index));
         channel.connect("benchmark");
     }
 
@@ -120,6 +121,16 @@ final class JGroupsVoter implements Voter {
     @Override
     public void readLocal(Reply reply) throws Exception {
         reply.completeWith(handle.getAsync(EMPTY, 0, 0), 0);
+    }
+
+    @Override
+    public void fillSeats(int seats) throws Exception {
+        JGroupsSeats.fill(handle, seats);
+    }
+
+    @Override
+    public Bookings.Client openSeats(Bookings.Load load) {
+        return (book, reply) -> reply.completeWith(JGroupsSeats.book(handle, book), 0);
     }
 
     /** Counts writes, and decodes typed ones with the same codec as zab. An empty command reads the count. */

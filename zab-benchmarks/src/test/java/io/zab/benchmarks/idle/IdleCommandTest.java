@@ -43,13 +43,21 @@ class IdleCommandTest {
     @Test
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
-    void measuresAStandaloneNodeAndACluster() {
+    void measuresAStandaloneNodeAndTheClusterOfEachSystem() {
         StringWriter out = new StringWriter();
         int status = new CommandLine(new IdleCommand())
                 .setOut(new PrintWriter(out, true))
                 .execute("--warmup=0.1", "--seconds=0.5", "--dir=" + Path.of("target", "smoke-idle"));
 
         assertThat(status).isZero();
-        assertThat(out.toString()).contains("| 1 | unused |", "| 1 | in use |", "| 3 | unused |", "| 3 | in use |");
+        assertThat(out.toString())
+                .contains(
+                        "| 1 | unused |",
+                        "| 1 | in use |",
+                        "| 3 | unused |",
+                        "| 3 | in use |",
+                        "| zab | ",
+                        "| JGroups-raft | ",
+                        "| ZooKeeper | ");
     }
 }

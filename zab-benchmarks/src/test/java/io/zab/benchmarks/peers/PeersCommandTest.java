@@ -49,6 +49,7 @@ class PeersCommandTest {
                         "--seconds=3",
                         "--backlog=100",
                         "--repetitions=1",
+                        "--starts=1",
                         "--dir=" + directory);
 
         assertThat(status).as(progress::toString).isZero();

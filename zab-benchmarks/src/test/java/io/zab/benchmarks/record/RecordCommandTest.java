@@ -21,6 +21,7 @@ class RecordCommandTest {
     @CsvSource({
         "--systems=zookeeper, Name zab or zab-tls",
         "'--systems=zab,ratis', Name zab or zab-tls",
+        "'--systems=zab,jgroups,jgroups-nodelay', one setting each",
         "--entries=0, --entries is 0",
         "--rows=w2, --rows"
     })
@@ -30,7 +31,7 @@ class RecordCommandTest {
     }
 
     @Test
-    void weighsEachNodeByItsWritesAndComparesWithZooKeepersBetterRate() {
+    void weighsEachNodeByItsWritesAndComparesWithTheFastestPeer() {
         RecordRow row = RecordRow.ONE_KEY_W21;
         List<Times> updates = List.of(new Times(600, 600, 2, 3), new Times(300, 300, 4, 5), new Times(100, 100, 6, 9));
         RecordTables tables = new RecordTables();
@@ -38,11 +39,14 @@ class RecordCommandTest {
         tables.add(List.of(
                 new Measurement(row, Way.UPDATE, updates),
                 new Measurement(row, Way.COMMAND, List.of(new Times(2_000, 2_000, 1.5, 2))),
+                new Measurement(row, Way.RAFT_COMMAND, List.of(new Times(1_250, 1_250, 1, 1))),
                 new Measurement(row, Way.SHARED_SESSION, List.of(new Times(100, 100, 1, 1))),
                 new Measurement(row, Way.OWN_SESSIONS, List.of(new Times(250, 250, 1, 1)))));
 
         assertThat(tables.markdown())
-                .contains("one key | 3 | 1.5 | 2 | 2; 4; 6 | 2 | 9 | 2 |", "one key | 1,000 | 100 | 250 | 4.0 |");
+                .contains(
+                        "one key | 3 | 1.5 | 2 | 2; 4; 6 | 2 | 9 | 2 |",
+                        "one key | 1,000 | 2,000 | 1,250 | 100 | 250 | 0.80 |");
     }
 
     @Test
@@ -58,6 +62,7 @@ class RecordCommandTest {
                 .last()
                 .asString()
                 .startsWith("| 21 callers at each node | ");
+        assertThat(out.toString()).contains("| Commands | JGroups-raft | ZooKeeper");
     }
 
     private int run(String options) {
