@@ -9,6 +9,7 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.peers.PeersCommand;
 import io.zab.benchmarks.record.RecordCommand;
 import io.zab.benchmarks.replication.ReplicationCommand;
+import io.zab.benchmarks.replication.RestartCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.rocksdb.RocksCommand;
 import io.zab.benchmarks.sqlite.SqliteCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Option;
             ZookeeperCommand.class,
             ClientsCommand.class,
             IdleCommand.class,
+            RestartCommand.class,
             HeapCommand.class,
             PauseCommand.class
         },

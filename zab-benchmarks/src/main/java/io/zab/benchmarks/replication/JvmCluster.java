@@ -97,8 +97,13 @@ public final class JvmCluster implements AutoCloseable {
 
     /** Replaces the JVM of a voter that has its own. The voter keeps its data. */
     void restart(int voter) throws Exception {
+        restart(voter, jvmOptions);
+    }
+
+    /** Does the same with other options for the new JVM. */
+    void restart(int voter, List<String> options) throws Exception {
         jvms.get(voter).close();
-        jvms.set(voter, new VoterJvm(launchers.apply(voter), jvmOptions));
+        jvms.set(voter, new VoterJvm(launchers.apply(voter), options));
         jvms.get(voter).start(voter, layout);
     }
 

@@ -107,6 +107,12 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
+    /** Sends SIGTERM, and waits until the JVM has exited. */
+    public void terminate() throws Exception {
+        process.toHandle().destroy();
+        Waits.get(process.onExit());
+    }
+
     /** Sends SIGSTOP. */
     public void pause() throws Exception {
         signal("STOP");

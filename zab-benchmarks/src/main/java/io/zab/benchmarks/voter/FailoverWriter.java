@@ -33,12 +33,23 @@ final class FailoverWriter {
     /** Writes until the thread is interrupted or the voter fails. */
     boolean run() throws Exception {
         while (!Thread.currentThread().isInterrupted()) {
-            long epoch = voter.epoch();
-            if (paused || epoch == 0 || !voter.acceptsWrites() || !write(epoch)) {
-                Thread.sleep(POLL_MILLIS);
-            }
+            writeOrWait();
         }
         return true;
+    }
+
+    /** Writes until one write is acknowledged. */
+    void writeOnce() throws Exception {
+        while (firstAcknowledgements.isEmpty()) {
+            writeOrWait();
+        }
+    }
+
+    private void writeOrWait() throws Exception {
+        long epoch = voter.epoch();
+        if (paused || epoch == 0 || !voter.acceptsWrites() || !write(epoch)) {
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     void setPaused(boolean paused) {

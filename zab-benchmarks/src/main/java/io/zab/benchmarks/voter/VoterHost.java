@@ -100,6 +100,10 @@ public final class VoterHost {
                 yield true;
             }
             case SNAPSHOTS -> voter(index).snapshots();
+            case WRITE_ONCE -> {
+                new FailoverWriter(voter(index), payload(Integer.parseInt(argument))).writeOnce();
+                yield true;
+            }
             case KEEP_WRITING -> {
                 FailoverWriter writer = new FailoverWriter(voter(index), payload(Integer.parseInt(argument)));
                 writers.put(index, new Writing(writer, Waits.inThread("writer", writer::run)));

@@ -50,6 +50,7 @@ public final class VoterJvm implements AutoCloseable {
         HOLDS_LOCK,
         RESIZE_STATE,
         SNAPSHOTS,
+        WRITE_ONCE,
         KEEP_WRITING,
         PAUSE,
         RECOVERY
@@ -201,6 +202,11 @@ public final class VoterJvm implements AutoCloseable {
     /** Returns the snapshots that a voter of zab has finished since the first call. */
     public List<Span> snapshots(int voter) throws Exception {
         return List.of(call(Command.SNAPSHOTS, voter, true, Span[].class, Duration.ZERO));
+    }
+
+    /** Waits until a voter serves, and has committed one write of 1 KiB. */
+    public void writeOnce(int voter) throws Exception {
+        call(Command.WRITE_ONCE, voter, 1024, Boolean.class, Duration.ZERO);
     }
 
     /** Starts a writer at a voter, which runs until the JVM ends. */
