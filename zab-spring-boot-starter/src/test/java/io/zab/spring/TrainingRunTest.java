@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -92,6 +93,17 @@ class TrainingRunTest {
                                 .addAndGet(1)
                                 .get())
                         .isEqualTo(1));
+    }
+
+    record Instance(@Value("${zab.id}") int id) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab.id=3", "zab.id=${POD_INDEX}"})
+    void applicationCanInjectTheId(String property) {
+        training(property).withBean(Instance.class).run(context -> {
+            int id = context.getBean(Zab.class).node().status().id().value();
+            assertThat(context.getBean(Instance.class).id()).isEqualTo(id);
+        });
     }
 
     @Test

@@ -9,7 +9,7 @@ public final class IsolatedNode {
     /** A standalone node ignores some of these, but production often sets them from variables that a test lacks. */
     public static final Map<String, Object> STANDALONE = Map.ofEntries(
             entry("zab.standalone", "true"),
-            entry("zab.id", ""),
+            entry("zab.id", "1"),
             entry("zab.peers", ""),
             entry("zab.servers", ""),
             entry("zab.token", ""),
