@@ -15,7 +15,7 @@ echo zab needs Java 25 or newer, but "%_ZAB_JAVA%" is missing or cannot load zab
 exit /b 1
 
 :run
-set "_ZAB_DEFAULTS=-XX:TieredStopAtLevel=1 -Dio.zab.launcher=true"
+set "_ZAB_DEFAULTS=-XX:TieredStopAtLevel=1 -Djava.locale.providers=SPI -Dio.zab.launcher=true"
 for %%c in (node start zookeeper) do if "%~1"=="%%c" set "_ZAB_DEFAULTS=-XX:+ExitOnOutOfMemoryError"
 "%_ZAB_JAVA%" %_ZAB_DEFAULTS% %ZAB_JAVA_OPTS% -jar "%~dp0..\lib\zab-server.jar" %*
 exit /b %ERRORLEVEL%

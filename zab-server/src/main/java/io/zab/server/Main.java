@@ -6,6 +6,7 @@ import io.zab.server.client.NodeClient;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
 import java.io.PrintStream;
+import java.util.Locale;
 import java.util.function.ToIntFunction;
 
 /** The entry point of {@code zab-server.jar}. */
@@ -19,6 +20,8 @@ public final class Main {
     /** Runs a command as the only work of this process, and exits with its status. */
     public static void runAndExit(ToIntFunction<Terminal> command) {
         HttpServer.avoidMBeanServer();
+        // Some locales have their own digits, which would also break the script for completion.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         // Otherwise Netty loads Flight Recorder.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         System.setOut(new PrintStream(System.out, true, Terminal.charset()));

@@ -53,13 +53,21 @@ class ScriptsTest {
     }
 
     @Test
-    void onlyShortCommandsLimitTheCompiler() throws Exception {
+    void onlyShortCommandsLimitTheCompilerAndTheLocales() throws Exception {
         fakeJava("25.0.2");
 
-        assertThat(zab.sh(0, "JAVA_HOME='a jdk' zab status")).contains("TieredStopAtLevel");
+        assertThat(zab.sh(0, "JAVA_HOME='a jdk' zab status")).contains("TieredStopAtLevel", "locale.providers");
         for (String command : List.of("node", "start --json", "zookeeper serve zoo.cfg")) {
-            assertThat(zab.sh(0, "JAVA_HOME='a jdk' zab " + command)).doesNotContain("TieredStopAtLevel");
+            assertThat(zab.sh(0, "JAVA_HOME='a jdk' zab " + command))
+                    .doesNotContain("TieredStopAtLevel", "locale.providers");
         }
+    }
+
+    @Test
+    void outputHasTheSameDigitsInEveryLocale() throws Exception {
+        String arabic = "ZAB_JAVA_OPTS='-Djava.locale.providers=CLDR -Duser.language=ar -Duser.country=EG' ";
+
+        assertThat(zab.sh(0, arabic + "zab completion")).isEqualTo(zab.sh(0, "zab completion"));
     }
 
     @Test
