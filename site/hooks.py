@@ -63,7 +63,7 @@ def on_files(files, config):
 def zip_project(folder):
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w") as archive:
-        for source in [folder / "pom.xml", *sorted(folder.glob("src/**/*"))]:
+        for source in [folder / "pom.xml", *folder.glob("Dockerfile"), *sorted(folder.glob("src/**/*"))]:
             archive.write(source, source.relative_to(folder.parent))
     return content.getvalue()
 

@@ -1,4 +1,4 @@
-# Three voters of this sample, whose probes ask the operator's port. Set your image, and create the secret with:
+# Three voters of this sample, whose probes ask the operator's port. The Dockerfile builds their image. Create the secret with:
 #   kubectl create secret generic reports-zab --from-file=zab.key --from-file=tokens
 # docs/operate/kubernetes.md creates those two files, and explains the settings.
 apiVersion: v1

@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -122,14 +123,27 @@ abstract class ProductionPage {
         return "exec \"" + JAVA + "\" -XX:TieredStopAtLevel=1";
     }
 
+    /** Returns the command that runs a node's script. */
+    List<String> shell() {
+        return List.of("sh");
+    }
+
+    /** Returns the page's script for {@link #classPath}, whose folders rule out a class-data archive. */
+    String nodeScript() throws IOException {
+        return block("# node.sh")
+                .replaceFirst("(?ms)^archive=.*^(?=exec )", "")
+                .replace("target/seats-1.jar:target/dependency/*", classPath);
+    }
+
     void start(int id) throws IOException {
-        String script = block("# node.sh")
+        String script = nodeScript()
                 .replace("exec java", launcher(id))
-                .replace("target/classes:target/dependency/*", classPath)
                 .replace("808$1", String.valueOf(operatorPort(id)))
                 .replace("900$1", String.valueOf(ports.get(4 + id)));
         Files.writeString(directory.resolve("node" + id + ".sh"), script);
-        var builder = new ProcessBuilder("sh", "node" + id + ".sh", String.valueOf(id))
+        List<String> command = new ArrayList<>(shell());
+        command.addAll(List.of("node" + id + ".sh", String.valueOf(id)));
+        var builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(

@@ -6,10 +6,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
+import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.spring.Contexts;
 import io.zab.spring.TestIdentity;
-import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.SpringApplication;
 
 /** Uses the installed artifacts as an application does: through the BOM, outside the checkout, without overrides. */
 @Tag("long")
@@ -97,8 +98,8 @@ class ConsumerProjectTest {
                 .allMatch(
                         jar -> jar.matches("(zab|netty|protobuf-java|slf4j-api|slf4j-simple|cron-utils|jspecify)-.*"));
 
-        String classPath = target.resolve("classes") + File.pathSeparator + target.resolve("dependency/*");
-        assertWritesReportsAloneAndAsAVoter("-cp", classPath, "example.plain.PlainApplication");
+        assertWritesReportsAloneAndAsAVoter(
+                "-jar", target.resolve("application.jar").toString());
     }
 
     @Test
@@ -161,6 +162,23 @@ class ConsumerProjectTest {
             shop.send("POST", "/orders", "{\"items\":2}");
             shop.awaitOutput("Shipping Order[id=null, items=2, placed=null]");
             shop.awaitOutput("Writing the report");
+        }
+    }
+
+    @Test
+    void imageOfTheShopStartsFromItsArchiveAlsoAfterAKill() throws Exception {
+        Path built = jar("shop", ConsumerProject.bootVersions().getLast())
+                .getParent()
+                .getParent();
+        SampleImage image = SampleImage.build("spring-boot", built, directory.resolve("image"), text -> text);
+        Map<String, String> variables = Map.of(
+                "ZAB_STANDALONE", "true", "ZAB_DATADIR", "../data", "SERVER_ADDRESS", "127.0.0.1", "SERVER_PORT", "0");
+        for (int start = 0; start < 2; start++) {
+            try (ChildProcess shop = image.start(variables)) {
+                shop.send("POST", "/orders", "{\"items\":2}");
+                shop.awaitOutput("Shipping Order");
+                SampleImage.assertArchived(shop, Zab.class, SpringApplication.class);
+            }
         }
     }
 

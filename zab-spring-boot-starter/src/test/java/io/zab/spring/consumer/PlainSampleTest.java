@@ -2,10 +2,10 @@ package io.zab.spring.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.embedded.Zab;
 import io.zab.spring.Contexts;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.transport.netty.Tls;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds samples/plain outside the checkout, and runs the pods of its manifest as processes on loopback. */
+/** Builds samples/plain outside the checkout, and runs its image with the settings of its manifest, on loopback. */
 @Tag("long")
 class PlainSampleTest {
     private static final Pattern VARIABLE = Pattern.compile("\\{name: (ZAB_\\w+), value: \"?(.*?)\"?}");
@@ -42,12 +42,14 @@ class PlainSampleTest {
             String manifest = Files.readString(Path.of("../samples/plain/kubernetes.yaml"));
             Tls.createSharedKey(directory.resolve("zab.key"));
             Files.writeString(directory.resolve("tokens"), TOKEN + " read,write,admin");
-            Path target = project.target("plain");
-            String classPath = target.resolve("classes") + File.pathSeparator + target.resolve("dependency/*");
+            SampleImage image = SampleImage.build(
+                    "plain",
+                    project.target("plain").getParent(),
+                    directory.resolve("image"),
+                    dockerfile -> dockerfile.replaceFirst("1=127\\S+", Contexts.peers(3)));
             List<Integer> ports = FreePorts.ports(6);
             for (int id = 1; id <= 3; id++) {
-                pods.add(ChildProcess.java(
-                        directory, variables(manifest, id, ports), "-cp", classPath, "example.plain.PlainApplication"));
+                pods.add(image.start(variables(manifest, id, ports)));
             }
 
             List<String> probes = PROBE.matcher(manifest)
@@ -67,6 +69,7 @@ class PlainSampleTest {
                             .body()
                             .contains("order-report"));
             assertThat(send(get(port, "/console/jobs")).statusCode()).isEqualTo(401);
+            SampleImage.assertArchived(pods.getFirst(), Zab.class, Tls.class);
         } finally {
             for (ChildProcess pod : pods) {
                 pod.close();
@@ -78,8 +81,8 @@ class PlainSampleTest {
     private static Map<String, String> variables(String manifest, int id, List<Integer> ports) {
         String local = manifest.replace("0.0.0.0:8081", "127.0.0.1:" + ports.get(2 + id))
                 .replace("0.0.0.0", "127.0.0.1")
-                .replace("/keys/", "")
-                .replace("/data/", id + "/");
+                .replace("/keys/", "../")
+                .replace("/data/", "../" + id + "/");
         for (int peer = 1; peer <= 3; peer++) {
             local = local.replace("reports-" + peer + ".reports-peers:7400", "127.0.0.1:" + ports.get(peer - 1));
         }
