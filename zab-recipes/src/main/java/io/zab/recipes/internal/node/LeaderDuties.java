@@ -40,7 +40,6 @@ public final class LeaderDuties {
     private static final int RECONNECT_TIMEOUTS = 3;
 
     private static final long SERVER_LOST_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long IDLE_PATROL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long VERSION_REQUEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private record Gone(SessionCommand.ReleaseGone command, long until) {}
@@ -65,6 +64,7 @@ public final class LeaderDuties {
         boolean tickedSinceSync;
         long requestVersionAt;
         boolean upgrading;
+        boolean patrolPlanned;
         Scheduler.@Nullable Alarm nextTick;
 
         Term(long epoch, long now) {
@@ -129,6 +129,10 @@ public final class LeaderDuties {
         }
         if (term != null) {
             upgrade(term);
+            // The record may have opened a session, but a standalone node has no peers to watch.
+            if (!term.patrolPlanned && !process.host().isStandalone()) {
+                planPatrol(term);
+            }
         }
         scheduleTick();
     }
@@ -236,6 +240,7 @@ public final class LeaderDuties {
                 term.toSuspect.clear();
                 term.toSuspect.add(SessionCommand.ALL_PEERS);
             }
+            planPatrol(term);
         }
     }
 
@@ -249,10 +254,20 @@ public final class LeaderDuties {
                         process.scheduler().now() + lifetime));
         if (term != null) {
             releaseGone(term);
+            planPatrol(term);
         }
     }
 
+    private void planPatrol(Term current) {
+        if (!current.patrolPlanned) {
+            current.patrolPlanned = true;
+            process.scheduler().after(process.settings().timeouts().heartbeat().toNanos(), () -> patrol(current));
+        }
+    }
+
+    /** Runs once per heartbeat interval, and rests while no other node has a session or a client and nothing is pending. */
     private void patrol(Term current) {
+        current.patrolPlanned = false;
         if (!isCurrent(current)) {
             return;
         }
@@ -263,10 +278,9 @@ public final class LeaderDuties {
         for (Session session : node.state().sessions().matching(each -> !each.isSuspected())) {
             watched.add(node.state().clients().nodeOf(session.peer()));
         }
+        watched.remove(self);
         for (int peer : watched) {
-            if (peer != self
-                    && !current.suspecting.contains(peer)
-                    && !process.host().isReachable(peer)) {
+            if (!current.suspecting.contains(peer) && !process.host().isReachable(peer)) {
                 current.toSuspect.add(peer);
             }
         }
@@ -274,15 +288,15 @@ public final class LeaderDuties {
         if (process.host().isActive()) {
             List.copyOf(current.toSuspect).forEach(peer -> proposeSuspicion(current, peer));
         }
-        // A standalone node has no peers to watch.
-        boolean idle = current.toSuspect.isEmpty()
+        boolean rests = watched.isEmpty()
+                && gone.isEmpty()
+                && current.toSuspect.isEmpty()
                 && current.suspecting.isEmpty()
                 && node.state().version() == Records.VERSION
-                && process.host().isStandalone();
-        long gap = idle
-                ? IDLE_PATROL_NANOS
-                : process.settings().timeouts().heartbeat().toNanos();
-        process.scheduler().after(gap, () -> patrol(current));
+                && Set.of(self).containsAll(node.state().clients().servers());
+        if (!rests) {
+            planPatrol(current);
+        }
     }
 
     /** A server detaches its own clients. This frees the rows of those that ended together with their server. */
