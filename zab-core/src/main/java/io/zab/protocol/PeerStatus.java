@@ -51,15 +51,20 @@ public record PeerStatus(
         PeerMembers members) {
     /** Returns a copy that is not ready, for a reason outside the protocol. */
     public PeerStatus unready(String reason) {
-        return unready(role, reason);
+        return with(role, /* isReady= */ false, reason, peers);
     }
 
     /** Returns a copy for a peer that is about to start, which would otherwise report that it is stopped. */
     public PeerStatus starting() {
-        return unready(Role.LOOKING, "it has just started");
+        return with(Role.LOOKING, /* isReady= */ false, "it has just started", peers);
     }
 
-    private PeerStatus unready(Role reported, String reason) {
+    /** Returns a copy with a newer state of the other voters. */
+    public PeerStatus withPeers(List<Other> others) {
+        return with(role, ready, notReadyReason, others);
+    }
+
+    private PeerStatus with(Role reported, boolean isReady, @Nullable String reason, List<Other> others) {
         return new PeerStatus(
                 reported,
                 leader,
@@ -70,13 +75,13 @@ public record PeerStatus(
                 durable,
                 committed,
                 applied,
-                false,
+                isReady,
                 voter,
                 bootstrapped,
                 clusterId,
                 requests,
                 reads,
-                peers,
+                others,
                 reason,
                 members);
     }

@@ -104,6 +104,11 @@ final class StatusPublisher {
         }
     }
 
+    /** Publishes only when the voters were last heard. Their replies follow the full round, so they would seem an interval older. */
+    void afterIdleRound(long now) {
+        scope.board().publish(scope.board().peer().withPeers(peer.replicas().voters()), now);
+    }
+
     /** Returns the last published status, as it would be if the node were in service. */
     PeerStatus withoutStanding() {
         return withoutStanding;

@@ -37,7 +37,8 @@ final class TrackedNodes {
         this.weak = weak;
         this.timeoutNanos = timeoutNanos;
         PeerSettings.Timings timings = context.settings.timings();
-        long reportNanos = timings.linkTimeout().plus(timings.heartbeat()).toNanos();
+        // The report leaves with the next beat, which may be more than an interval away.
+        long reportNanos = timings.linkTimeout().toNanos() + timings.heartbeat().toNanos() * 11 / 10;
         long delayNanosMax = timings.leaderTimeout().minus(timings.heartbeat()).toNanos();
         awaitsReports = reportNanos <= delayNanosMax;
     }

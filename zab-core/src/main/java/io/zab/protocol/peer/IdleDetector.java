@@ -5,8 +5,8 @@ import io.zab.protocol.state.PeerContext;
 import io.zab.protocol.state.PeerRole;
 
 /**
- * Decides whether a peer is idle, so that its driver may sleep until the next heartbeat or ping. A timeout that this
- * class overlooks is late by at most one heartbeat interval.
+ * Decides whether a peer is idle, so that its driver may sleep until the next beat. A timeout that this class overlooks is
+ * late by at most that time.
  */
 final class IdleDetector {
     /** More rounds in one heartbeat interval are a load of reads. Waking the driver for each would slow them down. */
@@ -15,7 +15,7 @@ final class IdleDetector {
     private final PeerContext context;
     private final long heartbeat;
     private long activeAt;
-    private long countedSince;
+    private long countedBeat;
     private int rounds;
     private int links;
     private Zxid last = Zxid.NONE;
@@ -26,36 +26,47 @@ final class IdleDetector {
     }
 
     /**
-     * Returns the time until the role's next periodic work, or 0 if the peer is not idle. Called once per full round.
+     * Returns whether the peer is idle. Called once per full round.
      *
      * @param serving whether the peer is ready and not shutting down
      */
-    long afterRound(PeerRole role, boolean serving) {
+    boolean afterRound(PeerRole role, boolean serving) {
         long now = context.protocolNanos();
-        if (now - countedSince >= heartbeat) {
-            countedSince = now;
+        if (countedBeat != context.beat.number()) {
+            countedBeat = context.beat.number();
             rounds = 0;
         }
-        if (++rounds > ROUNDS_MAX || !serving || hasChanged() || hasWork()) {
+        rounds++;
+        if (!serving || isActive()) {
             activeAt = now;
         }
+        links = context.links.all().size();
+        last = context.history.last();
         // Staying awake for a while spares consecutive writes a wake-up each.
-        if (now - activeAt < heartbeat / 2 || !context.barriers.isEmpty()) {
-            return 0;
-        }
+        return now - activeAt >= heartbeat / 2 && waitsForNothing(role);
+    }
+
+    /** Whether neither a read nor the role needs frequent rounds. */
+    boolean waitsForNothing(PeerRole role) {
         // The shortest timeout is four heartbeat intervals, so frequent rounds resume well before any expires.
-        return role.idleNanos(heartbeat + heartbeat / 2);
+        return context.barriers.isEmpty() && role.isIdle(heartbeat + heartbeat / 2);
+    }
+
+    /** Returns how long an idle peer may sleep. Protocol time would take more than a heartbeat interval for a pause. */
+    long sleepNanos() {
+        return Math.min(heartbeat, context.linkMonitor.nanosUntilDue());
     }
 
     void afterShortRound() {
         rounds++;
     }
 
-    private boolean hasChanged() {
-        boolean changed = links != context.links.all().size() || !last.equals(context.history.last());
-        links = context.links.all().size();
-        last = context.history.last();
-        return changed;
+    /** Whether the peer has work, or has had some since the last full round. */
+    boolean isActive() {
+        return rounds > ROUNDS_MAX
+                || links != context.links.all().size()
+                || !last.equals(context.history.last())
+                || hasWork();
     }
 
     private boolean hasWork() {

@@ -76,6 +76,11 @@ public final class Replicas {
         return blocked;
     }
 
+    /** Returns the state of the other voters, as in {@link PeerStatus#peers}. */
+    public List<PeerStatus.Other> voters() {
+        return StatusBuilder.others(context.membership().ids(), context, role.get());
+    }
+
     /** Returns the state of the connected observers. Only a leader knows their progress. */
     public List<PeerStatus.Other> observers() {
         return StatusBuilder.others(MembersView.of(context).observers(), context, role.get());

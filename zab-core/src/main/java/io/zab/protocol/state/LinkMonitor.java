@@ -1,14 +1,16 @@
 package io.zab.protocol.state;
 
-import io.zab.PeerId;
 import io.zab.protocol.Mark;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Pings every link once per heartbeat interval and finds the links that have gone silent. */
+/** Pings every link at each {@link Beat}, and finds the links that have gone silent. */
 public final class LinkMonitor {
     private final PeerContext context;
-    private long pingAt;
+    private long pingedBeat;
+
+    /** No link can have been silent for too long before this protocol time. */
+    private long silenceCheckAt;
 
     LinkMonitor(PeerContext context) {
         this.context = context;
@@ -19,44 +21,56 @@ public final class LinkMonitor {
         return 2 * context.settings.timings().followerTimeout().toNanos();
     }
 
-    /** Sends the pings and deferred notifications if they are due, and returns the links to close. Called once per round. */
+    /** Grades the links if a beat is due. Called at the start of each full round, so that a leader can act in the same one. */
+    public void grade(PeerRole role) {
+        if (pingedBeat != context.beat.number()) {
+            context.linkQuality.advance(role.leader());
+        }
+    }
+
+    /** Sends the pings and deferred notifications if a beat is due, and returns the links to close. Called in each full round. */
     public List<Links.Link> ping(PeerRole role) {
-        if (context.protocolNanos() - pingAt < 0) {
+        if (!isDue()) {
             return List.of();
         }
-        pingAt =
-                context.protocolNanos() + context.settings.timings().heartbeat().toNanos();
-        context.linkQuality.advance(role.leader());
-        List<Links.Link> silent = new ArrayList<>();
-        for (Links.Link link : context.links.all()) {
-            if (context.protocolNanos() >= link.pingedUntil) {
+        if (pingedBeat != context.beat.number()) {
+            pingedBeat = context.beat.number();
+            for (Links.Link link : context.links.all()) {
                 context.send(link.peer, context.linkQuality.takePing(link));
-            }
-            if (link.notificationDeferred) {
-                context.notifier.sendNow(link, role);
-            }
-            if (context.protocolNanos() - link.lastHeard() > silenceMaxNanos() || link.closeReason() != null) {
-                silent.add(link);
+                if (link.notificationDeferred) {
+                    context.notifier.sendNow(link, role);
+                }
             }
         }
-        return silent;
+        return findSilent();
     }
 
     /**
-     * Sends a link's ping now, so that it shares a packet with a heartbeat or its reply (rule O7). The timer takes over
-     * again if the next heartbeat is a quarter of an interval late.
+     * A link is closed when its limit expires, and not at the next beat. Otherwise the phases of the peers would decide which of a
+     * follower's links outlast its outage, and the leader could find its own closed beside a working one.
      */
-    public void pingNow(PeerId peer) {
-        Links.Link link = context.links.to(peer);
-        if (link != null) {
-            long interval = context.settings.timings().heartbeat().toNanos();
-            link.pingedUntil = context.protocolNanos() + interval + interval / 4;
-            context.send(peer, context.linkQuality.takePing(link));
+    private List<Links.Link> findSilent() {
+        List<Links.Link> silent = new ArrayList<>();
+        long oldestHeard = context.protocolNanos();
+        for (Links.Link link : context.links.all()) {
+            if (context.protocolNanos() - link.lastHeard() > silenceMaxNanos() || link.closeReason() != null) {
+                silent.add(link);
+            } else {
+                oldestHeard = Math.min(oldestHeard, link.lastHeard());
+            }
         }
+        silenceCheckAt = oldestHeard + silenceMaxNanos() + 1;
+        return silent;
     }
 
-    public long nanosUntilPing() {
-        return context.links.all().isEmpty() ? Long.MAX_VALUE : pingAt - context.protocolNanos();
+    /** Whether {@link #ping} has work in this round. */
+    public boolean isDue() {
+        return pingedBeat != context.beat.number() || context.protocolNanos() >= silenceCheckAt;
+    }
+
+    /** Returns when {@link #ping} next has work, from the start of a round that has called it. */
+    public long nanosUntilDue() {
+        return Math.min(context.beat.nanosUntilNext(), silenceCheckAt - context.protocolNanos());
     }
 
     /** Closes a link that {@link #ping} has returned, and returns the reason. */

@@ -52,9 +52,6 @@ public final class Links {
         /** Whether a notification waits for the next ping (rule O4). */
         boolean notificationDeferred;
 
-        /** The timer sends no ping before this time, because one has just travelled with a heartbeat or its reply. */
-        long pingedUntil;
-
         private boolean wantsCommittedBatches;
 
         /** Whether both ends can handle a {@code TimedPing}. */

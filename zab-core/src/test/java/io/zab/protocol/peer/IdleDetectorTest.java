@@ -49,7 +49,7 @@ class IdleDetectorTest {
         LocalCluster alone = idleCluster(1);
         long began = alone.now();
         for (int round = 0; round < 11; round++) {
-            alone.roundMillis = (int) (alone.node(1).peer.idleNanos() / 1_000_000);
+            alone.roundMillis = (int) Math.ceilDiv(alone.node(1).peer.idleNanos(), 1_000_000);
             alone.runRounds(1);
         }
         assertThat(alone.now() - began).isBetween(10 * HEARTBEAT, 11 * HEARTBEAT);
@@ -58,12 +58,29 @@ class IdleDetectorTest {
     @Test
     void peerSendsNothingBeforeItsDueTime() {
         for (Node node : cluster.nodes.values()) {
+            // A follower's pings leave with its leader's, so its sleeps begin with those too.
+            int earlier = node.periodicMessages;
+            cluster.runUntil(() -> node.periodicMessages > earlier);
             for (int sleep = 0; sleep < 4; sleep++) {
-                long due = cluster.now() + node.peer.idleNanos();
+                long due = cluster.now() + Math.ceilDiv(node.peer.idleNanos(), 1_000_000) * 1_000_000;
                 int before = node.periodicMessages;
                 cluster.runUntil(() -> node.periodicMessages > before);
                 assertThat(cluster.now()).isEqualTo(due);
             }
+        }
+    }
+
+    @Test
+    void peersSendInOneRoundPerIntervalAndFollowersInTheOneAfterTheirLeader() {
+        int earlier = leader.periodicMessages;
+        cluster.runUntil(() -> leader.periodicMessages > earlier);
+        for (int round = 1; round <= 50; round++) {
+            leader.periodicMessages = 0;
+            follower.periodicMessages = 0;
+            cluster.runRounds(1);
+
+            assertThat(leader.periodicMessages).isEqualTo(round % 10 == 0 ? 4 : 0);
+            assertThat(follower.periodicMessages).isEqualTo(round % 10 == 1 ? 2 : 0);
         }
     }
 

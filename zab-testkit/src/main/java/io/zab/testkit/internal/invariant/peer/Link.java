@@ -14,6 +14,8 @@ final class Link {
     final boolean listens;
 
     long heardAt;
+    /** The reading of the real clock at the last ping to that peer, or at the handshake. */
+    long pingedAtClock;
     /** Until the other side reports otherwise, the handshake proves that the link works both ways. */
     boolean isAnswered = true;
 

@@ -26,10 +26,10 @@ record WatchedEffects(Effects outside, ProcessState state, PeerInvariants invari
     @Override
     public void send(PeerId to, long link, Message message) {
         outside.send(to, link, message);
-        Link up = message instanceof Message.LinkPing || message instanceof Message.TimedPing
-                ? null
-                : state.link(to, link);
-        if (up != null) {
+        Link up = state.link(to, link);
+        if (up != null && (message instanceof Message.LinkPing || message instanceof Message.TimedPing)) {
+            up.pingedAtClock = state.clock;
+        } else if (up != null) {
             state.onSend(up, message);
             for (PeerInvariant invariant : invariants.onSend) {
                 invariant.onSend(up, message);

@@ -29,6 +29,7 @@ public final class WatchedPeer {
     private final ProcessState state;
     private final PeerInvariants invariants;
     private final StalledStateMachineGivesWay stalls;
+    private final BeatsInTime beats;
     private final Peer peer;
     private final boolean waitsForSlowNodes;
 
@@ -43,6 +44,7 @@ public final class WatchedPeer {
         state = new ProcessState(settings, found);
         state.recordNanos = driver.recordNanos();
         stalls = new StalledStateMachineGivesWay(state);
+        beats = new BeatsInTime(state, () -> peer().idleNanos());
         invariants = new PeerInvariants(
                 new VotesOnlyForReachablePeers(state),
                 new FollowsAnnouncedLeader(state),
@@ -51,6 +53,7 @@ public final class WatchedPeer {
                 new CatchingUpPeerGivesWay(state, () -> peer().status()),
                 stalls,
                 new EnforcesTimeouts(state),
+                beats,
                 new ExtendsTimeouts(state),
                 new ClosesAfterTransfer(state),
                 new SupportsLaggingFollowers(state),
@@ -112,6 +115,15 @@ public final class WatchedPeer {
         }
     }
 
+    /** Calls {@link Peer#tryEndIdleRound}. */
+    public boolean tryEndIdleRound() {
+        boolean ended = peer.tryEndIdleRound();
+        if (ended) {
+            beats.afterRound();
+        }
+        return ended;
+    }
+
     /** Calls {@link Peer#linkUp}. The previous link must have been reported down. */
     public void linkUp(PeerId other, long number, Opening theirs) {
         linkUp(other, number, theirs, 1, state.settings.voters());
@@ -120,6 +132,7 @@ public final class WatchedPeer {
     /** Calls {@link Peer#linkUp} with the link's level and the other side's listed peers. */
     public void linkUp(PeerId other, long number, Opening theirs, int level, SortedSet<PeerId> listed) {
         Link link = new Link(other, number, theirs, listed.contains(other), state.now);
+        link.pingedAtClock = state.clock;
         state.links.add(link);
         peer.linkUp(other, number, theirs, level, listed);
         invariants.all.forEach(invariant -> invariant.linked(link));
