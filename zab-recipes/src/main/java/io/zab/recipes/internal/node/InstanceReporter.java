@@ -61,7 +61,7 @@ public final class InstanceReporter implements StateListener {
         if (!process.isClosed()) {
             findAbsentNodes();
             sendNext();
-            process.scheduler().after(POLL_NANOS, this::poll);
+            process.scheduler().atNextMultipleOf(POLL_NANOS, this::poll);
         }
     }
 

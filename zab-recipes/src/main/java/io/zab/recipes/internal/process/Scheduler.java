@@ -76,6 +76,12 @@ public final class Scheduler {
         return at(now() + nanos, action);
     }
 
+    /** Runs an action at the clock's next multiple of a period, so that the periodic checks of an idle node share a wake-up. */
+    public Alarm atNextMultipleOf(long periodNanos, Runnable action) {
+        long now = now();
+        return at(now - Math.floorMod(now, periodNanos) + periodNanos, action);
+    }
+
     /** Like {@link #after}, but the latest such action overtakes the others that are due, which may be thousands. */
     void urgentlyAfter(long nanos, Runnable action) {
         urgent = after(nanos, action);
