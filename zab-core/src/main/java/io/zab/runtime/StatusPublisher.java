@@ -86,6 +86,11 @@ final class StatusPublisher {
         peer.applyStalled(scope.board().suspendedReason() == null ? stalls.measure(now) : Long.MAX_VALUE);
     }
 
+    /** Whether a call of the state machine may become a stall. A sleep would delay the report. */
+    boolean isTimingApply() {
+        return stalls.isTimingApply();
+    }
+
     /**
      * Building a status is costly relative to a round, so it is published at most every 5 ms under load. Role
      * changes and failover steps are published immediately.
@@ -104,9 +109,16 @@ final class StatusPublisher {
         }
     }
 
-    /** Publishes only when the voters were last heard. Their replies follow the full round, so they would seem an interval older. */
+    /** Publishes only the state of the other peers. Their replies follow the full round, so they would seem an interval older. */
     void afterIdleRound(long now) {
         scope.board().publish(scope.board().peer().withPeers(peer.replicas().voters()), now);
+        publishObservers(withoutStanding, now);
+    }
+
+    private void publishObservers(PeerStatus status, long now) {
+        boolean observed =
+                status.role() == Role.LEADING && !status.members().observers().isEmpty();
+        scope.board().publishObservers(observed ? peer.replicas().observers() : List.of(), now);
     }
 
     /** Returns the last published status, as it would be if the node were in service. */
@@ -140,9 +152,7 @@ final class StatusPublisher {
 
     private void publish(PeerStatus status, long now) {
         onStatus.accept(status);
-        boolean observed =
-                status.role() == Role.LEADING && !status.members().observers().isEmpty();
-        scope.board().publishObservers(observed ? peer.replicas().observers() : List.of(), now);
+        publishObservers(status, now);
         scope.board()
                 .publishBlocked(status.role() == Role.LEADING ? peer.replicas().blocked() : List.of());
         scope.board().publishPoorLinks(peer.replicas().poorLinks());

@@ -84,6 +84,11 @@ public final class StallChecks {
                 : status;
     }
 
+    /** Whether a call of the state machine has outlasted a check, and is not yet a stall. */
+    public boolean isTimingApply() {
+        return apply.nanos() > 0 && !apply.isStalled();
+    }
+
     public boolean isStateMachineStalled() {
         return apply.isStalled();
     }

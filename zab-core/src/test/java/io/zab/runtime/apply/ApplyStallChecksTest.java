@@ -45,6 +45,18 @@ class ApplyStallChecksTest {
     }
 
     @Test
+    void callIsTimedFromItsSecondCheckUntilItIsAStall() {
+        progress.onBusy();
+        pass(1);
+        assertThat(monitor.isTimingApply()).isFalse();
+        pass(29);
+        assertThat(monitor.isTimingApply()).isTrue();
+        pass(1);
+        assertThat(monitor.isTimingApply()).isFalse();
+        assertThat(monitor.isStateMachineStalled()).isTrue();
+    }
+
+    @Test
     void idleThreadSlowBatchAndProcessPauseAreNotStalls() {
         assertThat(pass(100)).isZero();
         progress.onBusy();
