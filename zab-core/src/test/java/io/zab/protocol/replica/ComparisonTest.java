@@ -96,10 +96,17 @@ class ComparisonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNORDERED, UNORDERED", "UNSTATED, UNSTATED", "UNSTATED, UNORDERED", "ROWS, UNORDERED"})
+    @CsvSource({
+        "UNORDERED, UNORDERED",
+        "UNSTATED, UNSTATED",
+        "UNSTATED, UNORDERED",
+        "ROWS, UNORDERED",
+        "UNORDERED, ROWS"
+    })
     void stateOnTheHeapIsComparedOnlyByItsDigest(Contents first, Contents third) {
         snapshots(first, third, 1);
         assertThat(differing()).isEmpty();
+        assertThat(comparison.rowsDiffer(THIRD, /* before= */ false)).isFalse();
         assertThat(new Verdicts(comparison).of(THIRD)).isEqualTo(Verdict.CONFIRMED);
     }
 
