@@ -88,6 +88,19 @@ class ClassArchiveTest extends ProductionPage {
     }
 
     @Test
+    void archiveIsReplacedAfterTheSameJarIsCopiedAgain() throws Exception {
+        assertStarts(false, "booked");
+        stopCleanly();
+
+        Files.setLastModifiedTime(
+                jar, FileTime.fromMillis(Files.getLastModifiedTime(jar).toMillis() + 60_000));
+
+        assertStarts(false, "booked");
+        stopCleanly();
+        assertStarts(true, "booked");
+    }
+
+    @Test
     void unfinishedArchiveIsReplaced() throws Exception {
         assertStarts(false, "booked");
         Process node = processes.nodes.get(1);
