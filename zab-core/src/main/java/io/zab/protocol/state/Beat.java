@@ -46,6 +46,11 @@ public final class Beat {
         nextAt = lastAt + intervalNanos + stepNanos;
     }
 
+    /** Ends the longer wait for a former leader's ping, so that this leader's first heartbeat is due within an interval. */
+    public void onLeading() {
+        nextAt = now + Math.min(nanosUntilNext(), intervalNanos);
+    }
+
     private void beat() {
         number++;
         lastAt = now;

@@ -70,6 +70,18 @@ class BeatTest {
     }
 
     @Test
+    void followerThatBecomesLeaderBeatsWithinAnInterval() {
+        Beat beat = startedAt(0);
+        beat.tick(900);
+        beat.onLeadersPing();
+        beat.tick(910);
+
+        beat.onLeading();
+
+        assertThat(beat.nanosUntilNext()).isEqualTo(1000);
+    }
+
+    @Test
     void noPatternOfPingsDelaysABeatBeyondItsLimitOrDoublesTheirRate() {
         SplittableRandom random = new SplittableRandom(1);
         for (int meanGap : new int[] {5, 300, 1000, 4000}) {
