@@ -52,7 +52,7 @@ final class IdleDetector {
         return context.barriers.isEmpty() && role.isIdle(heartbeat + heartbeat / 2);
     }
 
-    /** Returns how long an idle peer may sleep. Protocol time would take more than a heartbeat interval for a pause. */
+    /** Returns how long an idle peer may sleep. A sleep of more than a heartbeat interval would count as a pause. */
     long sleepNanos() {
         return Math.min(heartbeat, context.linkMonitor.nanosUntilDue());
     }
