@@ -56,6 +56,7 @@ public final class SimCluster implements Environment {
     private long lastHash;
     private final long[][] messages;
     private @Nullable HealTime healTime;
+    private long transfersOnOpenLinks;
     private int lastToGiveWay;
     private boolean hasTransferred;
 
@@ -306,7 +307,12 @@ public final class SimCluster implements Environment {
         return coverage.count(Mark.HANDED_OVER_FOR_POOR_LINKS);
     }
 
-    /** Returns the last such leader, or 0. */
+    /** Returns how many of those leaders had no link with a fault at that moment. */
+    long transfersOnOpenLinks() {
+        return transfersOnOpenLinks;
+    }
+
+    /** Returns the last leader that gave way although its links were open, or 0. */
     int lastToGiveWay() {
         return lastToGiveWay;
     }
@@ -446,7 +452,8 @@ public final class SimCluster implements Environment {
     @Override
     public void mark(int peer, Enum<?> mark) {
         coverage.hit(mark);
-        if (mark == Mark.HANDED_OVER_FOR_POOR_LINKS) {
+        if (mark == Mark.HANDED_OVER_FOR_POOR_LINKS && network.areAllOpen(peer)) {
+            transfersOnOpenLinks++;
             lastToGiveWay = peer;
         }
         note(peer, "mark", mark, mark.ordinal());

@@ -6,6 +6,7 @@ import io.zab.testkit.internal.model.Sender;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,12 @@ final class SimNetwork {
     /** Whether the link is unblocked and at full speed in both directions. */
     boolean isOpen(int a, int b) {
         return !channel(a, b).isFaulty() && !channel(b, a).isFaulty() && !pairs[a][b].flaps;
+    }
+
+    /** Whether each link of a peer {@linkplain #isOpen is open}. */
+    boolean areAllOpen(int peer) {
+        return IntStream.rangeClosed(1, options.peers)
+                .allMatch(other -> other == peer || isOpen(Math.min(peer, other), Math.max(peer, other)));
     }
 
     /** Makes the link go down and up for the rest of the run. */

@@ -6,7 +6,8 @@ import io.zab.testkit.internal.model.Violation;
 /**
  * Checks L4: while the healthy quorum has no faults, its leader and epoch do not change, even if other peers are cut
  * off, flapping or paused. The same leader may start a new epoch only to admit a voter with a higher accepted epoch
- * (L5), or because the epoch is full. It may give way only for links that were poor before the healing (L13).
+ * (L5), or because the epoch is full. It may give way only for a link that was poor before the healing, or that is still
+ * cut or flapping (L13). The same holds for its successor, whose link to an outside peer may fail later.
  */
 final class StableLeaderCheck {
     /** A link stays poor for three periods after its fault, and the transfer that then begins has two steps of 2.4 s. */
@@ -18,6 +19,7 @@ final class StableLeaderCheck {
     private final long epoch;
     private final long permittedChanges;
     private final long linkTransfers;
+    private final long transfersOnOpenLinks;
     private final boolean mayGiveWay;
 
     /** Starts observing now. */
@@ -28,6 +30,7 @@ final class StableLeaderCheck {
         this.epoch = leader.status().epoch();
         this.permittedChanges = permittedChanges();
         this.linkTransfers = simulation.linkTransfers();
+        this.transfersOnOpenLinks = simulation.transfersOnOpenLinks();
         this.mayGiveWay = simulation.now() - healedAt < POOR_AFTER_HEALING_NANOS;
     }
 
@@ -38,7 +41,7 @@ final class StableLeaderCheck {
 
     /** Returns whether the leader is unchanged. Returns false for a permitted change, and throws for any other. */
     boolean check(QuorumView state) {
-        if (mayGiveWay && simulation.linkTransfers() == linkTransfers + 1 && simulation.lastToGiveWay() == leader) {
+        if (simulation.linkTransfers() > linkTransfers && eachLinkTransferHadACause()) {
             return false;
         }
         SimProcess now = state.leader();
@@ -58,6 +61,11 @@ final class StableLeaderCheck {
                             + state.describeAll());
         }
         return false;
+    }
+
+    private boolean eachLinkTransferHadACause() {
+        long onOpenLinks = simulation.transfersOnOpenLinks() - transfersOnOpenLinks;
+        return onOpenLinks == 0 || (onOpenLinks == 1 && mayGiveWay && simulation.lastToGiveWay() == leader);
     }
 
     private boolean isSameEpoch(SimProcess now) {

@@ -34,4 +34,16 @@ class GivingWayRunsTest {
 
         assertThat(coverage.never()).doesNotContainAnyElementsOf(marks);
     }
+
+    /** The first leader's link to an outside peer stays cut, and its successor's link to that peer flaps. */
+    @Test
+    @Tag("integration")
+    void successorMayGiveWayForItsOwnFaultyLink() {
+        SimCluster simulation = Worlds.OWN.make(Plan.of(203526695122L), null, 1);
+
+        simulation.run(Long.MAX_VALUE);
+
+        assertThat(simulation.linkTransfers()).isEqualTo(2);
+        assertThat(simulation.transfersOnOpenLinks()).isZero();
+    }
 }
