@@ -162,8 +162,11 @@ final class SimNames {
     void removeSilently(String name) {
         files.remove(name);
         durableFiles.remove(name);
-        pending.removeIf(one -> one.change instanceof Change.Put put && put.name.equals(name)
-                || one.change instanceof Change.Rename rename && rename.to.equals(name));
+        pending.removeIf(one -> one.change instanceof Change.Put put && put.name.equals(name));
+        // The other half of a rename remains, or the former name would outlast a sync of its folder.
+        pending.replaceAll(one -> one.change instanceof Change.Rename rename && rename.to.equals(name)
+                ? new Pending(folderOf(rename.from), new Change.Remove(rename.from))
+                : one);
     }
 
     void clear() {

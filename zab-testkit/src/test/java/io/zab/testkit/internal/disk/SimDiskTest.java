@@ -51,6 +51,19 @@ class SimDiskTest {
     }
 
     @Test
+    void lostFileDoesNotReturnUnderItsFormerNameOnceItsFolderIsSynced() throws IOException {
+        write("a", "text", true);
+        disk.syncDirectory("");
+        disk.rename("a", "b");
+        disk.corrupt(new Rot("the file is gone", "b", 0, new byte[0], null));
+
+        disk.syncDirectory("");
+        disk.powerLossLosingAllUnsynced();
+
+        assertThat(disk.list("")).isEmpty();
+    }
+
+    @Test
     void ignoredSyncsLoseDataUntilTheNextPowerLoss() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
