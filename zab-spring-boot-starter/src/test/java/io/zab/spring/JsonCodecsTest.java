@@ -99,7 +99,7 @@ class JsonCodecsTest {
     void mapperOfJackson2IsRefusedWithTheDependencyToAdd() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> codecs(new ObjectMapper()).of(Order.class))
-                .withMessageContaining("spring-boot-starter-json");
+                .withMessageContaining("Spring Boot 4.1 or later with spring-boot-starter-json");
     }
 
     private static JsonCodecs codecs() {

@@ -17,7 +17,8 @@ public final class JacksonCodecs {
                         : null;
         if (codec == null) {
             throw new IllegalStateException("Cannot store " + type.getTypeName() + " as JSON, because the application"
-                    + " has no JsonMapper bean of Jackson 3. Add spring-boot-starter-json, or use another codec");
+                    + " has no JsonMapper bean of Jackson 3. Use Spring Boot 4.1 or later with"
+                    + " spring-boot-starter-json, or use another codec");
         }
         return codec;
     }
