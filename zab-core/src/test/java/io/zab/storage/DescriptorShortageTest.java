@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Jvms;
 import io.zab.Zxid;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.message.Batch;
 import io.zab.message.StoreOp;
 import io.zab.storage.disk.FileDisk;
@@ -110,6 +111,7 @@ class DescriptorShortageTest {
         public static void main(String[] args) throws IOException {
             // Loading a class from a folder needs a descriptor too, so the first run has enough of them.
             run(Path.of(args[0], "warm-up"), 2);
+            RelayedLogger.of(Starved.class).warn("loading the logger's classes");
             run(Path.of(args[0], "data"), Integer.MAX_VALUE);
         }
 
