@@ -57,7 +57,7 @@ public final class SimCluster implements Environment {
     private final long[][] messages;
     private @Nullable HealTime healTime;
     private long transfersOnOpenLinks;
-    private int lastToGiveWay;
+    private int lastToGiveWayOnOpenLinks;
     private boolean hasTransferred;
 
     /**
@@ -313,8 +313,8 @@ public final class SimCluster implements Environment {
     }
 
     /** Returns the last leader that gave way although its links were open, or 0. */
-    int lastToGiveWay() {
-        return lastToGiveWay;
+    int lastToGiveWayOnOpenLinks() {
+        return lastToGiveWayOnOpenLinks;
     }
 
     /** Whether any leader has handed over, for any reason. */
@@ -454,7 +454,7 @@ public final class SimCluster implements Environment {
         coverage.hit(mark);
         if (mark == Mark.HANDED_OVER_FOR_POOR_LINKS && network.areAllOpen(peer)) {
             transfersOnOpenLinks++;
-            lastToGiveWay = peer;
+            lastToGiveWayOnOpenLinks = peer;
         }
         note(peer, "mark", mark, mark.ordinal());
         faults.atMark(peer, mark);

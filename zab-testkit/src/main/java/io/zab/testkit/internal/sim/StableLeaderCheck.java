@@ -65,7 +65,8 @@ final class StableLeaderCheck {
 
     private boolean eachLinkTransferHadACause() {
         long onOpenLinks = simulation.transfersOnOpenLinks() - transfersOnOpenLinks;
-        return onOpenLinks == 0 || (onOpenLinks == 1 && mayGiveWay && simulation.lastToGiveWay() == leader);
+        return onOpenLinks == 0
+                || (onOpenLinks == 1 && mayGiveWay && simulation.lastToGiveWayOnOpenLinks() == leader);
     }
 
     private boolean isSameEpoch(SimProcess now) {
