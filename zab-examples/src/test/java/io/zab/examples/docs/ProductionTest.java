@@ -78,7 +78,10 @@ class ProductionTest extends ProductionPage {
 
         assertThat(processes.nodes.get(3).waitFor(2, TimeUnit.MINUTES)).isTrue();
         assertThat(processes.nodes.get(3).exitValue()).isOne();
-        assertThat(directory.resolve("3.log")).content().contains("The node has stopped");
+        // The node can stop before or after the service has declared its job.
+        assertThat(directory.resolve("3.log"))
+                .content()
+                .containsPattern("(?m)^The (node has stopped|service cannot start): .*Seats.guests moved");
         awaitStatus(1, "/seats");
         classPath = good;
         startReady(3);
