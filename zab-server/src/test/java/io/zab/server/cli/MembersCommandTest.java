@@ -223,6 +223,11 @@ class MembersCommandTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             server.setSoTimeout(60_000);
             CommandRun change = new CommandRun("members", "--add", "2", "--server", "" + server.getLocalPort());
+            try (Socket quorumProbe = server.accept()) {
+                assertThat(quorumProbe.getInputStream().readNBytes(12))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("GET /status ");
+            }
             try (Socket request = server.accept()) {
                 assertThat(request.getInputStream().read()).isEqualTo('P');
             }
