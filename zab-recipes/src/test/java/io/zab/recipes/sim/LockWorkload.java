@@ -60,7 +60,12 @@ final class LockWorkload implements RecipeWorkload {
     private final Map<ClaimId, LockState.Request> requests = new LinkedHashMap<>();
 
     private final Set<Long> tokensToRevoke = new HashSet<>();
-    /** The tokens whose HTTP client is no longer protected: after a second forced release, or one before version 9. */
+    /** The tokens of {@link #LOCK} that a forced release in the log has named. */
+    private final Set<Long> revokedTokens = new HashSet<>();
+    /**
+     * The tokens whose HTTP client is no longer protected: after a second forced release, one of a hold that already
+     * lingered, or one before version 9.
+     */
     private final Set<Long> clearedTokens = new HashSet<>();
     /** What the listener of each node received last. */
     private final Map<SimNode, Optional<LeaderInfo>> leaders = new LinkedHashMap<>();
@@ -280,6 +285,12 @@ final class LockWorkload implements RecipeWorkload {
                     now);
         }
         LockState locks = run.reference().node.parts().locks();
+        if (entry.command(EXTENSION_PART, EXTENSION) instanceof LockCommand.Revoke revoke
+                && revoke.name().equals(LOCK.name())
+                && revokedTokens.add(revoke.token())
+                && requests.values().stream().noneMatch(request -> request.token() == revoke.token())) {
+            clearedTokens.add(revoke.token());
+        }
         Acquire acquire = entry.command(LogEntry.LOCKS, COMMANDS);
         if (acquire != null) {
             requests.put(acquire.claim(), null);
