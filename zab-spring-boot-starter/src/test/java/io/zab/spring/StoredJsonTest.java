@@ -56,8 +56,8 @@ class StoredJsonTest {
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
 
-    private static final JsonMapper DEFAULT = bootsMapper(false);
-    private static final JsonMapper WITH_UPGRADE_STEP = bootsMapper(true);
+    private static final JsonMapper DEFAULT = bootsMapper();
+    private static final JsonMapper WITH_UPGRADE_STEP = bootsMapper("spring.jackson.use-jackson2-defaults=true");
 
     enum Status {
         PAID;
@@ -103,6 +103,13 @@ class StoredJsonTest {
         }
     }
 
+    static final class Stamped {
+        public final List<String> sent = List.of("new");
+
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public final List<String> own = List.of("new");
+    }
+
     static final class Labelled {
         private final Comparable<String> label = "fixed";
         public int size;
@@ -112,11 +119,11 @@ class StoredJsonTest {
         }
     }
 
-    private static JsonMapper bootsMapper(boolean jackson2Defaults) {
+    private static JsonMapper bootsMapper(String... properties) {
         AtomicReference<JsonMapper> mapper = new AtomicReference<>();
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class))
-                .withPropertyValues("spring.jackson.use-jackson2-defaults=" + jackson2Defaults)
+                .withPropertyValues(properties)
                 .run(context -> mapper.set(context.getBean(JsonMapper.class)));
         return mapper.get();
     }
@@ -220,8 +227,20 @@ class StoredJsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", "{\"items\":null,\"urgent\":null}", "{\"colour\":{\"name\":\"red\"}}"})
-    void missingNullAndUnknownPropertiesReadAsInJackson2(String json) throws IOException {
-        assertThat(read(DEFAULT, json, Order.class)).isEqualTo(JACKSON_2.readValue(json, Order.class));
+    void applicationsMapperDecidesWhetherAPrimitiveMayBeMissing(String json) throws IOException {
+        JsonMapper lenient = bootsMapper("spring.jackson.deserialization.fail-on-null-for-primitives=false");
+
+        assertThatIOException().isThrownBy(() -> read(DEFAULT, json, Order.class));
+        assertThat(read(WITH_UPGRADE_STEP, json, Order.class)).isEqualTo(JACKSON_2.readValue(json, Order.class));
+        assertThat(read(lenient, json, Order.class)).isEqualTo(JACKSON_2.readValue(json, Order.class));
+    }
+
+    @Test
+    void finalFieldKeepsItsOwnValueOnlyIfItIsReadOnly() throws IOException {
+        Stamped stamped = read(DEFAULT, "{\"sent\":[\"old\"],\"own\":[\"old\"]}", Stamped.class);
+
+        assertThat(stamped.sent).containsExactly("old");
+        assertThat(stamped.own).containsExactly("new");
     }
 
     @Test

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
@@ -40,8 +39,7 @@ final class StoredForms {
 
     private static JsonMapper copy(JsonMapper mapper) {
         JsonMapper.Builder copy = mapper.rebuild();
-        return copy.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+        return copy.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
                 .annotationIntrospector(
                         new AnnotationIntrospectorPair(copy.annotationIntrospector(), new LowerCaseNames()))
                 .addHandler(new EnumTexts())
