@@ -74,10 +74,13 @@ final class JobProgress {
     }
 
     private void onClaim(JobRow.Run claimed) {
-        owedByToken
-                .values()
-                .removeIf(owed -> owed.run().occurrence() == claimed.occurrence()
-                        && owed.run().attempt() < claimed.attempt());
+        // A retry takes the place of the earlier attempts, and of the same attempt if that was given back.
+        if (claimed.attempt() > 1) {
+            owedByToken
+                    .values()
+                    .removeIf(owed ->
+                            owed.run().hasSameOccurrence(claimed) && owed.run().attempt() <= claimed.attempt());
+        }
         long nonce = run.reference()
                 .state()
                 .sessions()
