@@ -65,8 +65,7 @@ final class StableLeaderCheck {
 
     private boolean eachLinkTransferHadACause() {
         long onOpenLinks = simulation.transfersOnOpenLinks() - transfersOnOpenLinks;
-        return onOpenLinks == 0
-                || (onOpenLinks == 1 && mayGiveWay && simulation.lastToGiveWayOnOpenLinks() == leader);
+        return onOpenLinks == 0 || (onOpenLinks == 1 && mayGiveWay && simulation.lastToGiveWayOnOpenLinks() == leader);
     }
 
     private boolean isSameEpoch(SimProcess now) {
