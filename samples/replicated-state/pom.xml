@@ -16,7 +16,7 @@
       <dependency>
         <groupId>io.zab</groupId>
         <artifactId>zab-bom</artifactId>
-        <version>0.18.0-SNAPSHOT</version>
+        <version>0.19.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
