@@ -432,6 +432,7 @@ class ArchitectureTest {
                         Map.entry(STORAGE, Set.of("io.zab.testkit")),
                         Map.entry(DISK, Set.of("io.zab.http")),
                         Map.entry(RUNTIME, Set.of("io.zab.http")),
+                        Map.entry(RUNTIME + ".request", Set.of("io.zab.recipes")),
                         Map.entry(RUNTIME + ".admission", Set.of("io.zab.http"))));
         assertThat(module.isOpen()).isFalse();
     }

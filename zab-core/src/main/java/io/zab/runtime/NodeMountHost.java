@@ -12,6 +12,8 @@ import io.zab.protocol.PeerMembers;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.record.RecordHost;
 import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.request.Footprint;
+import io.zab.runtime.request.FootprintHost;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.NodeScope;
@@ -21,11 +23,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Submits one mount's proposals and reads to its node. Any thread. */
-final class NodeMountHost implements RecordHost {
+final class NodeMountHost implements RecordHost, FootprintHost {
     private final int id;
     private final Node node;
     private final NodeConfig config;
@@ -165,19 +167,34 @@ final class NodeMountHost implements RecordHost {
 
     @Override
     public CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
-        return this.<@Nullable Object>submit(command, since, deadline, lane, (_, result) -> result);
+        return propose(command, since, deadline, lane, () -> Footprint.GROWTH);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Object> propose(
+            byte[] command, int since, Duration deadline, Lane lane, Supplier<Footprint> footprint) {
+        PendingProposal<@Nullable Object> proposal = node.newProposal(command, deadline, (_, result) -> result);
+        proposal.useFootprint(footprint);
+        return this.<@Nullable Object>submit(proposal, since, lane);
+    }
+
+    @Override
+    public @Nullable ZabException refuseGrowth() {
+        return node.refuseGrowth();
     }
 
     @Override
     public CompletableFuture<AppliedCommand<@Nullable Object>> proposeWithZxid(
             byte[] command, int since, Duration deadline, Lane lane) {
         return submit(
-                command, since, deadline, lane, (zxid, result) -> new AppliedCommand<@Nullable Object>(zxid, result));
+                node.newProposal(
+                        command, deadline, (zxid, result) -> new AppliedCommand<@Nullable Object>(zxid, result)),
+                since,
+                lane);
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> submit(
-            byte[] command, int since, Duration deadline, Lane lane, BiFunction<Zxid, @Nullable Object, T> outcome) {
-        PendingProposal<T> proposal = node.newProposal(command, deadline, outcome);
+            PendingProposal<T> proposal, int since, Lane lane) {
         proposal.target(id, Math.max(1, since));
         proposal.useLane(Objects.requireNonNull(lane, "lane"));
         return node.submit(proposal);

@@ -12,7 +12,7 @@
  *   <tr><th>Rule<th>Class<th>What it protects<th>What the caller sees
  *   <tr><td>A payload fits the cluster's limit.<td>{@code RequestAdmission}<td>Every node's buffers
  *       <td>{@code PayloadTooLargeException}
- *   <tr><td>On a low disk or with lost files, only the control lane writes.<td>{@code RequestAdmission}<td>Space for the log and a snapshot
+ *   <tr><td>On a low disk or with lost files, only the control lane and small commands that add nothing ({@code Footprint}) pass.<td>{@code RequestAdmission}<td>Space for the log and a snapshot
  *       <td>{@code StorageLowException}
  *   <tr><td>The node is open and in service, and the deadline is ahead.<td>{@code RequestAdmission}
  *       <td>The caller, from a wrong state or a useless wait<td>A failure at once, which names the cause

@@ -26,6 +26,7 @@ import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.RecipeThreads;
 import io.zab.recipes.internal.state.Sessions;
+import io.zab.runtime.request.FootprintHost;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -199,7 +200,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
-        CompletableFuture<?> future = host().propose(record, Records.versionOf(record), deadline, lane);
+        CompletableFuture<?> future = submit(record, deadline, lane);
         OverloadedException overload = lane == MountHost.Lane.DIRECT_WAITING ? overloadOf(future) : null;
         if (overload == null) {
             forward(future, completion);
@@ -208,6 +209,13 @@ public final class RecipeMount extends RecipeThreads
         } else {
             throw overload;
         }
+    }
+
+    private CompletableFuture<?> submit(byte[] record, Duration deadline, MountHost.Lane lane) {
+        int version = Records.versionOf(record);
+        return host() instanceof FootprintHost node
+                ? node.propose(record, version, deadline, lane, () -> Footprints.of(record))
+                : host().propose(record, version, deadline, lane);
     }
 
     /** The node reports such a rejection before {@code propose} returns. */
@@ -220,8 +228,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
-        CompletableFuture<?> future =
-                host().propose(record, Records.versionOf(record), deadline, MountHost.Lane.PRIORITY);
+        CompletableFuture<?> future = submit(record, deadline, MountHost.Lane.PRIORITY);
         if (waitsForRoom() && overloadOf(future) != null) {
             return false;
         }
@@ -231,7 +238,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
-        return host().propose(record, Records.versionOf(record), NEVER, lane);
+        return submit(record, NEVER, lane);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.state.Inventory;
+import io.zab.runtime.request.Footprint;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,7 +33,9 @@ public record Purge(Category category, String name, boolean isPrefix) {
             Category.WORK_ITEMS);
 
     private static final int EXAMPLES_MAX = 5;
-    private static final int RECORD_BYTES_MAX = 256 << 10;
+    /** Such a record passes a low disk. */
+    private static final int RECORD_BYTES_MAX = Footprint.BYTES_MAX;
+
     /** Exceeds the encoding of a record without targets, and of a target without its name. */
     private static final int OVERHEAD_BYTES = 32;
     /** Bounds the work of one record if its entries are large, such as latches with many participants. */
