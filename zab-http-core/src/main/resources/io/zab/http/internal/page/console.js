@@ -2,7 +2,7 @@
 import {post, read, readList, report} from './actions.js';
 import {button} from './dialog.js';
 import {byId, clock, count, element, exact, nodeTime, onPress, setText, table, update} from './dom.js';
-import {restoreFocus} from './focus.js';
+import {focusTitle, restoreFocus} from './focus.js';
 import {authorization, signOut} from './token.js';
 import {createViews} from './views.js';
 
@@ -57,7 +57,7 @@ function showRows(view, entries) {
   for (const entry of entries) {
     // Shared holds can have one token.
     const id = rows.has(view.id(entry)) ? rows.size : view.id(entry);
-    const row = old.get(id) ?? element('tr');
+    const row = old.get(id) ?? Object.assign(element('tr'), {tabIndex: -1});
     old.delete(id);
     rows.set(id, row);
     update(row, [entry, denied], () => {
@@ -148,6 +148,7 @@ function open() {
   for (const tab of byId('tabs').children) {
     tab.ariaCurrent = tab.hash === (view ? `#${view.tab ?? list}?` : '#cluster') ? 'page' : null;
   }
+  byId('console').hidden = !view;
   if (view) {
     rows.clear();
     byId('console-title').replaceChildren(view.title, exact(target));
@@ -158,6 +159,7 @@ function open() {
     setText(byId('console-range'), '');
     setText(byId('console-empty'), 'Loading…');
     Object.assign(byId('filter'), {value: '', hidden: !view.filter, placeholder: `Filter by ${view.filter}`});
+    focusTitle();
   }
   turnTo(['']);
 }
@@ -177,7 +179,6 @@ export function showConsole(available, problem = '') {
   outage = problem;
   showAge();
   byId('tabs').hidden = !available;
-  byId('console').hidden = list === null;
   return list !== null;
 }
 

@@ -1,4 +1,5 @@
-// Keeps the keyboard's focus visible and in place, while the console's rows change, move and disappear.
+// Keeps the keyboard's focus visible and in place, while the console's rows change, move and disappear. The focus never
+// moves to another operation or another entry's button, because Space, which scrolls the page, would press it.
 import {byId} from './dom.js';
 
 const CONTROLS = 'button, a';
@@ -7,7 +8,7 @@ const pager = document.querySelector('.pager');
 // Where the focus last was in the console, or null if the operator has moved it elsewhere.
 let place = null;
 
-const labelOf = control => control.dataset.operation ?? control.href;
+const labelOf = control => control.href ?? control.textContent;
 
 const controlsOf = group => [...group?.querySelectorAll(CONTROLS) ?? []];
 
@@ -19,23 +20,28 @@ function remember({type, target}) {
   place = !group ? null : {
     group,
     row: group.sectionRowIndex,
-    label: labelOf(target),
-    index: controlsOf(group).indexOf(target),
+    label: target === group ? null : labelOf(target),
     visible: target.matches(':focus-visible'),
   };
 }
 
-/** If the focused control has gone, focuses its successor: in its own row, or else in the row that took its place. */
+export function focusTitle() {
+  place = null;
+  byId('console-title').focus({preventScroll: true});
+}
+
+/** If the focused control has gone, focuses its replacement, or else its row, or else the row that took its place. */
 export function restoreFocus() {
   if (place === null || document.activeElement !== document.body || document.querySelector('dialog[open]')) {
     return;
   }
+  const {group, row, label, visible} = place;
   const rows = byId('console-list').querySelector('tbody').rows;
-  const group = place.group.isConnected ? place.group : rows[Math.min(place.row, rows.length - 1)];
-  const controls = controlsOf(group);
-  const next = controls.find(each => labelOf(each) === place.label) ?? controls[place.index] ?? controls.at(-1);
+  const next = group.isConnected
+    ? controlsOf(group).find(each => labelOf(each) === label) ?? group.closest('tr')
+    : rows[Math.min(row, rows.length - 1)];
   // The operator may have scrolled away, so only a keyboard's focus that has moved is scrolled into view.
-  const preventScroll = !place.visible || (next !== undefined && group.sectionRowIndex === place.row);
+  const preventScroll = !visible || (Boolean(next) && next.closest('tr')?.sectionRowIndex === row);
   (next ?? byId('console-title')).focus({preventScroll});
 }
 

@@ -7,6 +7,7 @@ import io.zab.http.internal.recipes.AuditLog;
 import io.zab.http.internal.recipes.ConsoleData;
 import io.zab.recipes.job.Schedule;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
@@ -118,9 +119,55 @@ class ConsoleInputTest {
 
         browser.holdEnter(until("#console-range", "2 of 2"));
 
-        assertThat(browser.texts("tr:first-child :focus")).containsExactly("Redrive");
+        assertThat(browser.texts("tbody tr:first-child:focus")).hasSize(1);
         assertThat(browser.texts("[aria-busy=true]")).isEmpty();
         assertThat(queue.stats().get().dead()).isEqualTo(2);
+    }
+
+    @Test
+    void spaceScrollsANewViewAndRedrivesNothing() throws Exception {
+        var queue = ConsoleData.bury(cluster.zab, "mails", Codec.strings(), Collections.nCopies(20, "a"), "Timeout");
+        browser.open(cluster.url("#queues?"));
+        browser.click("a[href^='#dead']");
+        browser.awaitText("#console-range", "20 of 20");
+        assertThat(browser.texts("h2:focus")).containsExactly("Dead letters of mails");
+
+        assertSpaceScrolls();
+        assertThat(queue.stats().get().dead()).isEqualTo(20);
+
+        browser.run("document.querySelector('[data-operation=discard]').focus(); history.back()");
+        browser.awaitText("#console-range", "1 of 1");
+        assertThat(browser.texts("h2:focus")).containsExactly("Queues");
+    }
+
+    @Test
+    void spaceAfterARedriveLeavesTheNextMessageAlone() throws Exception {
+        var queue = ConsoleData.bury(cluster.zab, "mails", Codec.strings(), Collections.nCopies(20, "a"), "Timeout");
+        browser.open(cluster.url("#dead?mails"));
+        browser.click("[data-operation=redrive]");
+        browser.awaitText("#console-range", "19 of 19");
+        assertThat(browser.texts("button:focus")).isEmpty();
+
+        assertSpaceScrolls();
+        assertThat(queue.stats().get().dead()).isEqualTo(19);
+    }
+
+    private static void assertSpaceScrolls() {
+        browser.run("scrollTo(0, 0)");
+        browser.press(Keys.SPACE);
+        browser.await("body", _ -> browser.run("return scrollY > 0").equals(true));
+    }
+
+    @Test
+    void focusLeavesTheButtonsWhenARunHasEnded() {
+        cluster.zab.job("report", MONTHLY).run(_ -> new CountDownLatch(1).await());
+        browser.open(cluster.url("#jobs?"));
+        browser.click("[data-operation=trigger]");
+        browser.click("[data-operation=end]");
+        browser.click("dialog .confirm");
+        browser.await("[data-operation=end], dialog", List::isEmpty);
+
+        assertThat(browser.awaitText("#console :focus")).startsWith("report");
     }
 
     @Test
@@ -136,7 +183,7 @@ class ConsoleInputTest {
             assertFocusIsVisible();
         }
         browser.press(Keys.ENTER);
-        browser.awaitText("tr:nth-child(12) :focus", "Pause");
+        browser.awaitText("tr:nth-child(12):focus", "Pause");
         assertFocusIsVisible();
 
         cluster.zab.lock("a").acquireBlocking();
@@ -145,7 +192,7 @@ class ConsoleInputTest {
         browser.click("[data-operation=release]");
         browser.click("dialog .confirm");
         browser.awaitText("#console-range", "1 of 1");
-        browser.awaitText("tr :focus", "Release");
+        browser.awaitText("tr:focus", "Release");
 
         var queue = cluster.zab.queue("mails", Codec.strings());
         queue.offer("a").get();
@@ -160,7 +207,7 @@ class ConsoleInputTest {
     private static void assertFocusIsVisible() {
         assertThat(browser.run("""
                 const box = document.activeElement.getBoundingClientRect();
-                return document.elementFromPoint(box.x + box.width / 2, box.bottom - 1) === document.activeElement""")).isEqualTo(true);
+                return document.activeElement.contains(document.elementFromPoint(box.x + box.width / 2, box.bottom - 1))""")).isEqualTo(true);
     }
 
     @Test
