@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and the lists in
-# compatibility/names, and adds data written by that release to compatibility/{data,database,embedded,recipes,sqlite,zookeeper}.
+# compatibility/names, and adds data written by that release to compatibility/{data,database,embedded,recipes,record,sqlite,zookeeper}.
 # Existing data fixtures are never rewritten.
 #
 #   compatibility/update-baseline.sh VERSION COMMIT
@@ -47,7 +47,7 @@ run_on_release() {
   java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$work/classes:$libraries" "$@"
 }
 javac -J-XX:TieredStopAtLevel=1 -cp "$libraries" -d "$work/classes" \
-  zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
+  zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster,RecordFixture{,Writer},RecordTypes}.java \
   zab-embedded/src/test/java/io/zab/embedded/compatibility/EmbeddedFixture{,Writer}.java \
   zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version*Fixture}.java \
   zab-sqlite/src/test/java/io/zab/sqlite/compatibility/SqliteFixture{,Writer}.java \
@@ -74,6 +74,7 @@ add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs
 add_fixtures database io.zab.examples.compatibility.DatabaseFixtureWriter unclean-stop
 add_fixtures embedded io.zab.embedded.compatibility.EmbeddedFixtureWriter scheduled-backup
 add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
+add_fixtures record io.zab.compatibility.RecordFixtureWriter log snapshot backup inactive-version
 add_fixtures sqlite io.zab.sqlite.compatibility.SqliteFixtureWriter log-tail scripts
 add_fixtures zookeeper io.zab.zookeeper.compatibility.ZkFixtureWriter snapshot log backup tree-file
 
@@ -81,6 +82,7 @@ names=compatibility/names
 mkdir -p "$names"
 # A node cannot list its routes, so it is asked about each path that the release documents.
 git grep -ohE '`(GET|PUT|POST|DELETE) /[^` ?]*' "$commit" -- docs | cut -d ' ' -f 2 >"$work/paths"
+git show "$commit:docs/reference/openapi.yaml" | sed -n 's/^  \(\/.*\):$/\1/p' >>"$work/paths"
 run_on_release io.zab.examples.PublicNames "$work/paths" "$work/node" "$names"
 
 metadata=META-INF/spring-configuration-metadata.json

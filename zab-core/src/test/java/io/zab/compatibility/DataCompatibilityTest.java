@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +37,7 @@ class DataCompatibilityTest {
     @ParameterizedTest
     @MethodSource("fixtures")
     void eachNodeRecoversItsDurableLogWithoutPeers(Path fixture) throws IOException {
-        unzip(fixture);
+        Archives.unzip(fixture, root);
         List<String> durable = Files.readAllLines(root.resolve(DataFixtureWriter.DURABLE));
 
         for (int id : FixtureCluster.IDS) {
@@ -60,7 +58,7 @@ class DataCompatibilityTest {
     @MethodSource("fixtures")
     @Tag("integration")
     void clusterKeepsEveryAcknowledgedTransactionAndAcceptsNewOnes(Path fixture) throws Exception {
-        unzip(fixture);
+        Archives.unzip(fixture, root);
         String[] acknowledged =
                 Files.readAllLines(root.resolve(DataFixtureWriter.TRANSACTIONS)).toArray(String[]::new);
 
@@ -105,18 +103,5 @@ class DataCompatibilityTest {
                 .repair(PeerId.of(3), PeerId.of(1), FixtureCluster.DEADLINE)
                 .join();
         cluster.node(3).awaitReady(FixtureCluster.DEADLINE);
-    }
-
-    private void unzip(Path fixture) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(fixture))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path target = root.resolve(entry.getName());
-                if (entry.isDirectory()) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(zip, target);
-                }
-            }
-        }
     }
 }

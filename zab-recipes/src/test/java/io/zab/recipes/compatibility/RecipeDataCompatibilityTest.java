@@ -104,6 +104,9 @@ class RecipeDataCompatibilityTest {
             if (Files.exists(root.resolve(Version8Fixture.STATE))) {
                 assertVersion8StateIsKept(cluster);
             }
+            if (Files.exists(root.resolve(Version9Fixture.STATE))) {
+                assertVersion9StateIsKept(cluster);
+            }
 
             cluster.node(1).admin().finishUpgrade(DEADLINE).join();
 
@@ -257,6 +260,21 @@ class RecipeDataCompatibilityTest {
         assertThat(lock.forceRelease(lock.holders().join().getFirst().token()).join())
                 .isTrue();
         assertThat(lock.tryAcquire(DEADLINE).join()).isPresent();
+    }
+
+    private void assertVersion9StateIsKept(TestCluster<Coordination> cluster) throws IOException {
+        for (int id : cluster.ids()) {
+            assertThat(Version9Fixture.describe(cluster.get(id)))
+                    .as("state of node %d", id)
+                    .containsExactlyElementsOf(Files.readAllLines(root.resolve(Version9Fixture.STATE)));
+        }
+        Coordination zab = cluster.get(1);
+        assertThat(zab.lock(Version9Fixture.FORCED_ONCE)
+                        .tryAcquire(Duration.ZERO)
+                        .join())
+                .isEmpty();
+        assertThat(zab.lock(Version9Fixture.FORCED_TWICE).tryAcquire(DEADLINE).join())
+                .isPresent();
     }
 
     private static String take(WorkQueue<String> queue) {

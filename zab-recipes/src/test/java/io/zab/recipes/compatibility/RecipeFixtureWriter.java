@@ -101,7 +101,9 @@ public final class RecipeFixtureWriter {
         Version5Fixture.write(cluster.get(1));
         Version6Fixture.write(cluster.get(1), out);
         Version8Fixture.write(cluster.get(1));
+        Version9Fixture.write(cluster.get(1));
         queueWaiters(cluster.get(2));
+        Files.write(out.resolve(Version9Fixture.STATE), Version9Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version8Fixture.STATE), Version8Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version5Fixture.STATE), Version5Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version4Fixture.STATE), Version4Fixture.describe(cluster.get(1)));

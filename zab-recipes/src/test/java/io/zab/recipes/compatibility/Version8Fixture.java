@@ -32,8 +32,12 @@ final class Version8Fixture {
     }
 
     static List<String> describe(Coordination zab) {
+        return describe(zab, List.of(LINGERING, FORCED));
+    }
+
+    static List<String> describe(Coordination zab, List<String> locks) {
         List<String> lines = new ArrayList<>();
-        for (String lock : List.of(LINGERING, FORCED)) {
+        for (String lock : locks) {
             lines.add(lock + " marked " + zab.config().get(marker(lock)).join().isPresent());
             zab.lock(lock)
                     .holders()
@@ -44,7 +48,7 @@ final class Version8Fixture {
     }
 
     /** Takes a lock as the lock routes do. */
-    private static Hold holdWithMarker(Coordination zab, String lock) {
+    static Hold holdWithMarker(Coordination zab, String lock) {
         Hold hold = zab.lock(lock).acquire().join();
         zab.config()
                 .txn()
