@@ -20,11 +20,20 @@ public interface Revocable {
      * or a second later. If that node does not answer, the cluster waits until its lease must have run out. So the next
      * hold is never valid together with this one. The holder's code may still be running, so check the token.
      *
-     * <p>An HTTP client may rely on its lock for a ttl. So its ended hold stays in {@link #holders}, and keeps the lock
-     * taken for 1.25 ttl. Another call during that time frees the lock at once.
+     * <p>An HTTP client may rely on its lock for a ttl. So its ended hold <em>lingers</em>: it stays in {@link #holders},
+     * and keeps the lock taken for 1.25 ttl. A call for a lingering hold completes with true, and does not change that time.
      *
      * @return completes with true when the hold has ended, or with false if no hold has this token. Fails like {@link
      *     ZabNode#propose}
      */
     CompletableFuture<Boolean> forceRelease(long token);
+
+    /**
+     * Like {@link #forceRelease}, but the hold does not linger. <b>An HTTP client that still runs may then work beside the
+     * next holder</b>, so stop that client first. Only the holds of a {@link FencedLock} can linger, so for the other
+     * recipes both methods do the same.
+     */
+    default CompletableFuture<Boolean> forceReleaseNow(long token) {
+        return forceRelease(token);
+    }
 }

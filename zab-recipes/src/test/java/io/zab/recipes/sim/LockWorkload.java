@@ -60,12 +60,9 @@ final class LockWorkload implements RecipeWorkload {
     private final Map<ClaimId, LockState.Request> requests = new LinkedHashMap<>();
 
     private final Set<Long> tokensToRevoke = new HashSet<>();
-    /** The tokens of {@link #LOCK} that a forced release in the log has named. */
-    private final Set<Long> revokedTokens = new HashSet<>();
-    /**
-     * The tokens whose HTTP client is no longer protected: after a second forced release, one of a hold that already
-     * lingered, or one before version 9.
-     */
+    /** The tokens for which a forced release began before the hold had ended. */
+    private final Set<Long> revokedWhileCurrent = new HashSet<>();
+    /** The tokens whose HTTP client is no longer protected: after {@code forceReleaseNow}, or by the rules before version 10. */
     private final Set<Long> clearedTokens = new HashSet<>();
     /** What the listener of each node received last. */
     private final Map<SimNode, Optional<LeaderInfo>> leaders = new LinkedHashMap<>();
@@ -135,18 +132,27 @@ final class LockWorkload implements RecipeWorkload {
                         : resource.equals(ELECTION)
                                 ? node.zab().election(resource.name())
                                 : node.zab().semaphore(resource.name(), 1);
-        boolean first = tokensToRevoke.add(target.hold().token());
-        if (!first || !run.reference().state().has(Feature.LINGERING_AFTER_FORCE)) {
-            clearedTokens.add(target.hold().token());
+        long token = target.hold().token();
+        boolean now = run.oneIn(4);
+        tokensToRevoke.add(token);
+        if (isCurrent(token)) {
+            revokedWhileCurrent.add(token);
+        }
+        if (now || !run.reference().state().has(Feature.LINGERING_AFTER_FORCE)) {
+            clearedTokens.add(token);
         }
         run.expect(
                 node,
-                handle.forceRelease(target.hold().token()),
+                now ? handle.forceReleaseNow(token) : handle.forceRelease(token),
                 _ -> run.check(
                         !target.isValid() || !run.clocksAreSound(),
                         "RevokedIsInvalid",
                         "%s is valid after its forced release",
                         target));
+    }
+
+    private boolean isCurrent(long token) {
+        return requests.values().stream().anyMatch(request -> request.token() == token);
     }
 
     private void campaign(SimNode node) {
@@ -268,6 +274,12 @@ final class LockWorkload implements RecipeWorkload {
                         if (run.oneIn(2)) {
                             revoke(granted.node(), granted);
                         }
+                        // By then the hold has often ended, and lingers.
+                        granted.node()
+                                .after(
+                                        run.random.nextLong(
+                                                Duration.ofMillis(ttlMillis).toNanos()),
+                                        () -> revoke(granted.node(), granted));
                     }
                 });
     }
@@ -285,10 +297,11 @@ final class LockWorkload implements RecipeWorkload {
                     now);
         }
         LockState locks = run.reference().node.parts().locks();
-        if (entry.command(EXTENSION_PART, EXTENSION) instanceof LockCommand.Revoke revoke
-                && revoke.name().equals(LOCK.name())
-                && revokedTokens.add(revoke.token())
-                && requests.values().stream().noneMatch(request -> request.token() == revoke.token())) {
+        // Under version 9, a hold can end between the read of a forced release and its record.
+        if (!state.has(Feature.REPEATABLE_RELEASE)
+                && entry.command(EXTENSION_PART, EXTENSION) instanceof LockCommand.Revoke revoke
+                && revokedWhileCurrent.contains(revoke.token())
+                && !isCurrent(revoke.token())) {
             clearedTokens.add(revoke.token());
         }
         Acquire acquire = entry.command(LogEntry.LOCKS, COMMANDS);

@@ -21,6 +21,7 @@ import io.zab.recipes.internal.format.command.ConfigCommand;
 import io.zab.recipes.internal.format.command.CounterCommand;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.recipes.internal.format.command.DeliveryCommand;
+import io.zab.recipes.internal.format.command.EndLingering;
 import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.command.JobCommand;
@@ -101,6 +102,7 @@ class ArbitraryCommandsTest {
             Map.entry(105, TracedOffer.class),
             Map.entry(110, TakeAhead.class),
             Map.entry(114, AheadBatch.class),
+            Map.entry(118, EndLingering.class),
             Map.entry(18, LockCommand.class),
             Map.entry(19, OwnBoundsCommand.class),
             Map.entry(21, NamedWorkerCommand.class)));

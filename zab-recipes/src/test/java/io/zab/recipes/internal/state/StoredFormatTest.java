@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * midway. Version 7 has consumers that take and acknowledge in batches, with a failed handler and a crash.
  * Version 8 has lingering holds that are swept, released by force or left, and one run upgrades from version 7 midway.
  * Version 9 has revoked holds that linger and are swept, cleared or left, and one run revokes before and after its upgrade.
+ * Version 10 has lingering holds that are revoked, freed at once or swept, and one run does that under version 9 first.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {
@@ -57,7 +58,8 @@ class StoredFormatTest {
         "6, 1000",
         "7, 1000",
         "8, 1000",
-        "9, 1000"
+        "9, 1000",
+        "10, 1000"
     })
     void storedLogsReplayToTheirStoredSnapshots(String version, long millisPerRecord) throws IOException {
         try (DataInputStream in = new DataInputStream(

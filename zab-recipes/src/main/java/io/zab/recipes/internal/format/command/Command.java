@@ -17,6 +17,7 @@ public sealed interface Command
                 CounterCommand,
                 DeleteBatch,
                 DeliveryCommand,
+                EndLingering,
                 FailWithFrames,
                 InstanceCommand,
                 JobCommand,

@@ -61,6 +61,7 @@ public final class Threats {
                     CounterCommand _,
                     DeleteBatch _,
                     DeliveryCommand _,
+                    EndLingering _,
                     FailWithFrames _,
                     InstanceCommand _,
                     KeyChange _,

@@ -77,4 +77,9 @@ public final class LockHandle implements FencedLock {
     public CompletableFuture<Boolean> forceRelease(long token) {
         return requests.forceRelease(token);
     }
+
+    @Override
+    public CompletableFuture<Boolean> forceReleaseNow(long token) {
+        return requests.forceReleaseNow(token);
+    }
 }

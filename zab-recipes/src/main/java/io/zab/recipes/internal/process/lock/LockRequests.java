@@ -101,6 +101,11 @@ public final class LockRequests implements FencedSemaphore {
     }
 
     @Override
+    public CompletableFuture<Boolean> forceReleaseNow(long token) {
+        return kind == Kind.LOCK ? shared.releases().releaseNow(name, token) : forceRelease(token);
+    }
+
+    @Override
     public CompletableFuture<Hold> acquire(int permits) {
         return request(permits, Wait.FOREVER, false, Optional::orElseThrow);
     }

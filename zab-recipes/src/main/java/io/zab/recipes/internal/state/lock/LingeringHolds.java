@@ -5,7 +5,10 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Linger;
+import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.command.EndLingering;
 import io.zab.recipes.internal.format.config.Version;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import io.zab.recipes.internal.state.config.ConfigState;
@@ -15,22 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The holds that have ended while their HTTP client may still rely on them, by lock. Such a hold has left its
- * {@linkplain LockKey#MARKER marker} behind, and keeps the lock taken until the marker is gone. A forced release of a
- * lingering hold deletes the marker. Mount version 8 adds this rule, but lets a revoked hold linger only from version 9.
+ * {@linkplain LockKey#MARKER marker} behind, and keeps the lock taken until the marker is gone. Only the marker's
+ * expiry or {@link EndLingering} should delete it.
+ *
+ * <p>Mount version 8 adds these holds, and version 9 lets a revoked hold linger. Before version 10, a revocation of a
+ * lingering hold deletes the marker too.
  */
-public final class LingeringHolds {
+public final class LingeringHolds extends RecipeState<EndLingering> {
     /** @param peer the proposer that had the hold */
     public record Row(int peer, long token, long grantedAt) {}
 
-    /** A row needs no charge, because its marker has one. */
+    /** Stored with the tables of {@link LockState}. A row needs no charge, because its marker has one. */
     final Table<String, Row> table = new Table<>(Codec.strings(), Codec.records(Row.class), (_, _) -> 0)
             .since(Feature.LINGERING_HOLDS.version());
 
-    private final ReplicatedState state;
     private final ConfigState config;
 
     LingeringHolds(ReplicatedState state, ConfigState config) {
-        this.state = state;
+        super(state, EndLingering.class);
         this.config = config;
     }
 
@@ -58,8 +63,7 @@ public final class LingeringHolds {
 
     /** @param token that of a current or lingering hold of a {@link Kind#LOCK} */
     Linger lingerOf(String name, long token) {
-        Row row = of(name);
-        boolean begun = row != null && row.token() == token;
+        boolean begun = lingers(name, token);
         Version marker = marker(name);
         if (marker == null || marker.revision() < token || !(begun || state.has(Feature.LINGERING_AFTER_FORCE))) {
             return Linger.NONE;
@@ -69,14 +73,28 @@ public final class LingeringHolds {
         return new Linger(begun, ttl + ttl / 4);
     }
 
-    /** Returns whether a lingering hold has this token. It ends with the current record. */
+    /** Returns whether a lingering hold has this token. */
     boolean revoke(String name, long token) {
-        Row row = of(name);
-        if (row == null || row.token() != token) {
+        return state.has(Feature.REPEATABLE_RELEASE) ? lingers(name, token) : end(name, token);
+    }
+
+    @Override
+    protected Result apply(EndLingering command) {
+        return Result.of(end(command.name(), command.token()));
+    }
+
+    /** Returns whether a lingering hold has this token. It ends with the current record. */
+    private boolean end(String name, long token) {
+        if (!lingers(name, token)) {
             return false;
         }
         config.delete(LockKey.markerOf(name));
         return true;
+    }
+
+    private boolean lingers(String name, long token) {
+        Row row = of(name);
+        return row != null && row.token() == token;
     }
 
     /** Returns whether the change of the lock's marker has ended a hold. */

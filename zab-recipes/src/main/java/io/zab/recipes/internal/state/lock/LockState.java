@@ -77,7 +77,7 @@ public final class LockState extends RecipeState<Acquire> implements RecipeState
         super(state, Acquire.class);
         state.reserveFor(requests);
         extension = state.add(new LockExtension(state, this));
-        lingering = new LingeringHolds(state, config);
+        lingering = state.add(new LingeringHolds(state, config));
         // The configuration store finishes a record after this part, so the grant cannot wait for finishRecord.
         config.onMarkerChanged(name -> {
             if (lingering.onMarkerChanged(name)) {

@@ -29,6 +29,8 @@ class ThreatsTest {
             "WorkCommand: Put Remove Join Report Plan; NamedWorkerCommand: JoinAs Retire; DeleteBatch",
             // Clients renew with full barriers. A forwarded record is judged by its content.
             "ClientCommand: Attach Forward Detach DetachAll",
+            // A lingering hold has already ended.
+            "EndLingering",
             // A delivery is not exclusive.
             "QueueCommand: Offer Take Ack Nack Extend Redrive Discard; OwnBoundsCommand: Offer KeyedOffer Take Cancel",
             "AttemptCommand: ConsumerTake Fail Lose; DeliveryCommand: Take Begin; FailWithFrames; TakeAhead; TracedOffer",
