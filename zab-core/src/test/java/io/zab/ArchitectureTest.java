@@ -43,6 +43,7 @@ class ArchitectureTest {
     private static final String CODEC = "io.zab.codec";
     private static final String COLLECT = "io.zab.collect";
     private static final String CONCURRENT = "io.zab.concurrent";
+    private static final String HEAP = "io.zab.heap";
     private static final String MESSAGE = "io.zab.message";
     private static final String PROTOCOL = "io.zab.protocol";
     private static final String PEER = "io.zab.protocol.peer";
@@ -71,6 +72,7 @@ class ArchitectureTest {
     private static final List<String> RUNTIME_LAYERS = List.of(
             RUNTIME,
             RUNTIME + ".record",
+            RUNTIME + ".heap",
             RUNTIME + ".backup",
             RUNTIME + ".compare",
             RUNTIME + ".query",
@@ -215,9 +217,9 @@ class ArchitectureTest {
             check(
                     own,
                     dependOnlyOn(
-                            allowed + ", the codecs, the collections, io.zab and pure JDK types",
+                            allowed + ", the codecs, the collections, the heap estimates, io.zab and pure JDK types",
                             type -> allowed.contains(packageOf(type))
-                                    || isIn(type, CODEC, COLLECT, API)
+                                    || isIn(type, CODEC, COLLECT, HEAP, API)
                                     || isPureJdkType(type)));
             check(own, makeNoCallThat("reads a clock", ArchitectureRules::readsClock));
             check(own, makeNoCallThat("uses its own random source", ArchitectureRules::usesOwnRandomSource));
@@ -426,6 +428,7 @@ class ArchitectureTest {
                                         "io.zab.testkit",
                                         "io.zab.transport.netty",
                                         "io.zab.zookeeper")),
+                        Map.entry(HEAP, Set.of("io.zab.recipes", "io.zab.micrometer")),
                         Map.entry(PROTOCOL, Set.of("io.zab.testkit")),
                         Map.entry(PEER, Set.of("io.zab.testkit")),
                         Map.entry(ON_DISK, Set.of("io.zab.testkit")),
@@ -439,8 +442,8 @@ class ArchitectureTest {
 
     @Test
     void everyPackageIsCoveredByTheseRules() {
-        List<String> covered = new ArrayList<>(
-                List.of(API, CODEC, COLLECT, CONCURRENT, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
+        List<String> covered = new ArrayList<>(List.of(
+                API, CODEC, COLLECT, CONCURRENT, HEAP, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
         PEER_LAYERS.forEach(covered::addAll);
         covered.addAll(RECORD_LAYERS);
         covered.addAll(RUNTIME_LAYERS);

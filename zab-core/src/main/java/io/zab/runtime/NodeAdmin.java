@@ -8,6 +8,7 @@ import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.VoterChange;
 import io.zab.Zxid;
+import io.zab.heap.SharedHeap;
 import io.zab.protocol.PeerStatus;
 import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.backup.OnlineBackups;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterAdmin}. Thread-safe. */
-final class NodeAdmin implements ClusterAdmin {
+final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner {
     private final StatusBoard board;
     private final VoterChanges changes;
     private final UpgradeRequests upgrades;
@@ -35,6 +36,7 @@ final class NodeAdmin implements ClusterAdmin {
     private final RequestAdmission admission;
     private final SortedMap<PeerId, PeerAddress> listed;
     private final Endpoint endpoint;
+    private final SharedHeap heap;
 
     NodeAdmin(
             StatusBoard board,
@@ -43,7 +45,9 @@ final class NodeAdmin implements ClusterAdmin {
             StateMachines machines,
             RequestAdmission admission,
             SortedMap<PeerId, PeerAddress> listed,
-            Endpoint endpoint) {
+            Endpoint endpoint,
+            SharedHeap heap) {
+        this.heap = heap;
         this.listed = listed;
         this.endpoint = endpoint;
         this.backups = machines.backups();
@@ -52,6 +56,11 @@ final class NodeAdmin implements ClusterAdmin {
         this.board = board;
         this.changes = changes;
         this.upgrades = upgrades;
+    }
+
+    @Override
+    public SharedHeap heap() {
+        return heap;
     }
 
     @Override

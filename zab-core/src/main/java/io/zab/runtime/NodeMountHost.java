@@ -8,7 +8,9 @@ import io.zab.Timeouts;
 import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.heap.SharedHeap;
 import io.zab.protocol.PeerMembers;
+import io.zab.runtime.heap.RecordLimit;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.record.RecordHost;
 import io.zab.runtime.request.Callbacks;
@@ -27,7 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Submits one mount's proposals and reads to its node. Any thread. */
-final class NodeMountHost implements RecordHost, FootprintHost {
+final class NodeMountHost implements RecordHost, FootprintHost, SharedHeap.Owner {
     private final int id;
     private final Node node;
     private final NodeConfig config;
@@ -47,6 +49,11 @@ final class NodeMountHost implements RecordHost, FootprintHost {
     @Override
     public ZabNode node() {
         return node;
+    }
+
+    @Override
+    public RecordLimit heap() {
+        return driver.recordLimit();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.zab.protocol.control.Control;
 import io.zab.protocol.peer.Peer;
 import io.zab.runtime.admission.LayoutGuard;
 import io.zab.runtime.compare.FailureChecks;
+import io.zab.runtime.heap.RecordLimit;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.transport.Endpoint;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ record StatusTasks(
         Peer peer,
         Control control,
         LayoutGuard layouts,
+        RecordLimit recordLimit,
         StateMachines machines,
         FailureChecks failures,
         MembershipLog membership,
@@ -32,6 +34,7 @@ record StatusTasks(
         PeerId leader = next.leader();
         board.publishFileLosses(control.nodesWithLostFiles(), leader != null && control.losesWrites(leader));
         layouts.checkFirstLeader(next);
+        recordLimit.update(System.nanoTime());
         machines.checks().advance(next, System.nanoTime());
         machines.answers().advance(System.nanoTime());
         failures.advance();

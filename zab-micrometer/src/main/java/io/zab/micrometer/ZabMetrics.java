@@ -8,6 +8,7 @@ import io.zab.NodeStatus;
 import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.heap.SharedHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +16,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Publishes a node's role, health, elections, proposals, latencies, lag, disk space, snapshots, members and backups.
+ * Publishes a node's role, health, elections, proposals, latencies, lag, disk space, snapshots, members, backups and records.
  * Thread-safe.
  *
  * <pre>{@code
@@ -56,6 +57,7 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
         bindState(meters);
         bindResources(meters);
         MemberMeters.bind(meters, node);
+        SharedHeap.of(node).ifPresent(heap -> RecordMeters.bind(meters, heap));
         EventMeters events = new EventMeters(meters);
         node.addMetricsListener(events);
         PeerMeters peers = new PeerMeters(meters, node);

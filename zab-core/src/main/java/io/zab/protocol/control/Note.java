@@ -49,6 +49,14 @@ public sealed interface Note {
     /** States the layout of a mount's commands, on each new link. The driver handles it. */
     record Layout(int mount, ByteBuffer compressed) implements Queued {}
 
+    /**
+     * States the heap of a node with a record, before its abilities on each new link and after a change. The driver handles it.
+     *
+     * @param capacityBytes the state that this heap holds
+     * @param scale the heap that the records take there, as a multiple of their size; less than 1 if that is unknown
+     */
+    record Heap(long heapBytes, long capacityBytes, float scale) implements Queued {}
+
     /** States how far a leader has applied the log, if that is before a read index that it sends. The driver handles it. */
     record LeaderApplied(Zxid position) implements Queued {}
 

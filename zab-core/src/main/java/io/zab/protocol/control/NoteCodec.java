@@ -34,6 +34,7 @@ final class NoteCodec {
     private static final int LIST_EDIT = 32;
     private static final int STANDING = 33;
     private static final int FILES_LOST = 34;
+    private static final int HEAP = 36;
     private static final int LAYOUT = 40;
     private static final int LEADER_APPLIED = 41;
     private static final int LEADER_LAGS = 42;
@@ -137,6 +138,11 @@ final class NoteCodec {
                     out.writeShort(layout.mount());
                     writeRest(out, layout.compressed());
                 }
+                case Note.Heap heap -> {
+                    writeHead(out, HEAP, heap.heapBytes());
+                    out.writeLong(heap.capacityBytes());
+                    out.writeFloat(heap.scale());
+                }
                 case Note.Changed reply -> writeReply(out, reply);
             }
         } catch (IOException e) {
@@ -193,6 +199,7 @@ final class NoteCodec {
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
             case STANDING -> readStanding(in.readUnsignedByte());
             case FILES_LOST -> readLoss(in.readUnsignedByte());
+            case HEAP -> new Note.Heap(in.readLong(), in.readLong(), in.readFloat());
             case LAYOUT -> new Note.Layout(in.readUnsignedShort(), ByteBuffer.wrap(in.readAllBytes()));
             case TRANSFER, TRANSFER + 1, TRANSFER + 2, TRANSFER + 3 ->
                 new Note.Transfer(

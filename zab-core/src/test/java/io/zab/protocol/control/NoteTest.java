@@ -47,6 +47,7 @@ class NoteTest {
         assertBytes(new Note.LeaderLags(new Zxid(0x0102030405060708L)), "2a0102030405060708");
         assertBytes(new Note.FilesLost(true, false), "2201");
         assertBytes(new Note.FilesLost(false, true), "2202");
+        assertBytes(new Note.Heap(128 << 20, 66 << 20, 2), "24 0000000008000000 0000000004200000 40000000");
         assertBytes(new Note.Volunteer(), "2b");
         assertBytes(new Note.KeepsUp(), "2e");
         assertBytes(new Note.Move(7, PeerId.of(3)), "2c 0000000000000007 0003");
@@ -71,7 +72,7 @@ class NoteTest {
     @Test
     void noteOfALaterVersionIsIgnoredAndATruncatedOneIsRejected() throws IOException {
         assertThat(Note.decode(new byte[] {99, 1})).isNull();
-        for (byte kind : new byte[] {1, 2, 3, 4, 16, 44, 45, 47, 48, 49, 50, 51, 52, 53}) {
+        for (byte kind : new byte[] {1, 2, 3, 4, 16, 36, 44, 45, 47, 48, 49, 50, 51, 52, 53}) {
             assertThatThrownBy(() -> Note.decode(new byte[] {kind, 1})).isInstanceOf(IOException.class);
         }
     }

@@ -1,6 +1,7 @@
 package io.zab.server.kv;
 
 import io.zab.Zxid;
+import io.zab.heap.ArrayLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

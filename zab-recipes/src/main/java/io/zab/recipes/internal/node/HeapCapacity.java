@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.node;
 
+import static io.zab.heap.HeapEstimate.MIB;
+
+import io.zab.heap.HeapEstimate;
 import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.Budget;
@@ -21,11 +24,8 @@ import java.util.concurrent.TimeUnit;
  * do not share after a restart. It loses the whole allowance of each removed row, so other data cannot inherit it.
  */
 final class HeapCapacity {
-    static final long MIB = 1 << 20;
-    /** This much and a quarter of the rest are left for the program, the buffers, the change log, the reserve and the margin. */
-    private static final long BASE_BYTES = 40 * MIB;
     /**
-     * The part of the base that a measurement already includes. The credit stops where the whole process would use this
+     * The part of the estimate's base that a measurement already includes. The credit stops where the whole process would use this
      * much more than the estimate, or two thirds of the heap. It also leaves free what messages gain when they fail.
      */
     private static final long PROGRAM_BYTES = 20 * MIB;
@@ -125,7 +125,7 @@ final class HeapCapacity {
     }
 
     long estimate() {
-        return Math.max(heap() / 8, (heap() - BASE_BYTES) / 4 * 3);
+        return HeapEstimate.capacityOf(heap());
     }
 
     /** Updates the credit. Garbage counts as used, so a measurement at any time is safe, and the best one stands. */
@@ -148,7 +148,8 @@ final class HeapCapacity {
         long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 3 * 2)
                 - process.host().usedHeapBytes()
                 - queues.growthBytes();
-        // An overwrite can use up the padding and half of the store's charge without growth, so neither shows room.
+        // An overwrite can use up the padding and half of the charge for the store and the records without growth, so
+        // neither shows room.
         long charged = state.footprint() - state.usage().padding() + storeBytes / 2;
         long shown =
                 Math.min(charged + room - estimate(), Arrays.stream(allowances).sum());
@@ -196,10 +197,7 @@ final class HeapCapacity {
         return collecting;
     }
 
-    /** Returns a larger heap than this one, at which a state of this size causes no warning, rounded up generously. */
     long heapMibFor(long stateBytes) {
-        // Some collectors report up to a ninth less than -Xmx.
-        long larger = heap() / 7 * 8;
-        return (Math.max(larger, stateBytes * 7 / 4 + BASE_BYTES) / (64 * MIB) + 1) * 64;
+        return HeapEstimate.largerHeapMib(heap(), stateBytes);
     }
 }

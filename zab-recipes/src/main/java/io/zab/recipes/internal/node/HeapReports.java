@@ -53,8 +53,10 @@ final class HeapReports {
      * Call it only while the state is up to date.
      *
      * @param generous this node's heap, with the error of its measurement added
+     * @param recordBytes the size of the records. It is reported with the store, but makes no voter too small, because every
+     *     voter's heap limits the records
      */
-    void update(Heap own, Heap generous, boolean nearlyFull) {
+    void update(Heap own, Heap generous, long recordBytes, boolean nearlyFull) {
         if (proposing) {
             return;
         }
@@ -70,8 +72,9 @@ final class HeapReports {
                     || (budget.limitWith(generous) >= budget.limit() && budget.holds(generous))
                     || isUsual(self, generous.capacity(), voters);
             verdict = fits ? Verdict.FITS : Verdict.TOO_SMALL;
-            if (fits ? isOutdated(reported, own, nearlyFull) : !Heap.TOO_SMALL.equals(reported)) {
-                propose(new BudgetCommand.ReportHeap(fits ? own : Heap.TOO_SMALL));
+            Heap report = new Heap(own.capacity(), own.storeBytes() + recordBytes);
+            if (fits ? isOutdated(reported, report, nearlyFull) : !Heap.TOO_SMALL.equals(reported)) {
+                propose(new BudgetCommand.ReportHeap(fits ? report : Heap.TOO_SMALL));
             }
         } else {
             verdict = Verdict.UNKNOWN;

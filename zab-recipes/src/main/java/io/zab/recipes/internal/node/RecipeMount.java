@@ -15,6 +15,7 @@ import io.zab.StartException;
 import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.heap.SharedHeap;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.Threats;
@@ -385,6 +386,10 @@ public final class RecipeMount extends RecipeThreads
                     + " ms, so that holds survive a leader change");
         }
         host = started;
+        if (started instanceof SharedHeap.Owner owner) {
+            owner.heap().shareWith(recipes.heap());
+            recipes.heap().shareWithRecords(owner.heap()::recordBytes);
+        }
         NodeStatus status = started.node().status();
         self = status.id().value();
         process.start(new Settings(

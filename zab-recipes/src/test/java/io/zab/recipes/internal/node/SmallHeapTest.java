@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.PeerId;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Heap;
@@ -524,6 +525,37 @@ class SmallHeapTest {
 
         assertThat(cluster.node(1).recipes.heap().storeLimit()).isBetween(490L * KIB, 500L * KIB);
         assertThat(cluster.node(3).recipes.heap().storeLimit()).isBetween(990L * KIB, 1000L * KIB);
+    }
+
+    @Test
+    void recipesGetOnlyWhatTheRecordsLeaveWithoutWaitingForTheRegularCheck() {
+        embedded = true;
+        startAll(1000);
+        ALL.forEach(id -> cluster.node(id).recipes.heap().shareWithRecords(() -> 600 * KIB));
+        fillTo(1000, 10_000);
+
+        assertThat(state().footprint()).isBetween(350L * KIB, 400L * KIB);
+        assertThat(cluster.node(1).recipes.heap().usedBytes()).isEqualTo(state().footprint());
+        assertThat(cluster.node(1).recipes.heap().storeBytes()).isZero();
+
+        ALL.forEach(id -> cluster.node(id).recipes.heap().shareWithRecords(() -> 0));
+        cluster.advance(CHECKS);
+        assertThat(accepts(100_000)).isTrue();
+    }
+
+    @Test
+    void smallVoterThatRestartsWithFullRecordsIsReadyAndLimitsTheRecipes() {
+        embedded = true;
+        startAll(2000);
+        deploy(3, 1000);
+        restart(3, 1000);
+        ALL.forEach(id -> cluster.node(id).recipes.heap().shareWithRecords(() -> 1100 * KIB));
+        cluster.advance(CHECKS);
+
+        assertThat(cluster.node(3).recipes.heap().outOfServiceReason()).isEmpty();
+        assertThat(state().budget().limit()).isZero();
+        assertThat(cluster.node(1).recipes.heap().loggedCapacityBytes(PeerId.of(3)))
+                .hasValue(1000 * KIB);
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class LargestUser {
     private static final String OPENING = ". The largest user";
 
-    /** Marks the refusals that a smaller key-value store would avoid. The store counts against no budget or quota. */
+    /** Marks the refusals that smaller records or a smaller key-value store would avoid. Those count against no budget or quota. */
     private static final String HEAP_IS_FULL = ", because the heap of voter ";
 
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -59,7 +59,12 @@ public final class LargestUser {
             searchedAt = now;
             usedThen = used;
         }
-        long store = refusal.message().contains(HEAP_IS_FULL) ? node.heap().storeBytes() : 0;
+        boolean heapIsFull = refusal.message().contains(HEAP_IS_FULL);
+        long records = heapIsFull ? node.heap().recordBytes() : 0;
+        if (records > used) {
+            return OPENING + "s in the cluster are the replicated records, with " + records + " bytes";
+        }
+        long store = heapIsFull ? node.heap().storeBytes() : 0;
         if (store > 0 && store > largestIn("").map(Usage::bytes).orElse(0L)) {
             return OPENING + " in the cluster is the key-value store, with " + store + " bytes. See zab usage";
         }

@@ -1,4 +1,4 @@
-package io.zab.server.kv;
+package io.zab.heap;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
@@ -22,6 +22,9 @@ public record ArrayLayout(long regionBytes, long sharedBytesMax, long unitBytes)
     public static final ArrayLayout IN_USE =
             of(ArrayLayout::flag, Runtime.getRuntime().maxMemory());
 
+    /** Whether this JVM's references take eight bytes, as with ZGC or a heap of 32 GiB. */
+    public static final boolean WIDE_REFERENCES = flag("UseCompressedOops").equals("false");
+
     /** @param flags gives the value of a HotSpot flag, or an empty string */
     static ArrayLayout of(UnaryOperator<String> flags, long heapBytes) {
         if (flags.apply("UseSerialGC").equals("true")
@@ -39,12 +42,13 @@ public record ArrayLayout(long regionBytes, long sharedBytesMax, long unitBytes)
         return new ArrayLayout(MIB, MIB / 2, MIB);
     }
 
-    /** An array of up to an eighth of a medium page shares one. A larger array of the store gets a page of 2 MiB. */
+    /** An array of up to an eighth of a medium page shares one. A larger array gets whole pages of 2 MiB. */
     private static ArrayLayout zgc(long heapBytes) {
         long mediumPage = Long.highestOneBit(Math.max(2 * MIB, Math.min(32 * MIB, heapBytes / 32)));
         return new ArrayLayout(mediumPage, mediumPage / 8, 2 * MIB);
     }
 
+    /** A runtime without {@code jdk.management} has no flags, and counts as G1. */
     private static String flag(String name) {
         try {
             HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -59,7 +63,8 @@ public record ArrayLayout(long regionBytes, long sharedBytesMax, long unitBytes)
         return equals(COMPACT);
     }
 
-    long bytesOf(int length) {
+    /** Returns the heap that a byte array of this length takes. */
+    public long bytesOf(int length) {
         long size = (long) length + HEADER_BYTES;
         return size <= sharedBytesMax ? regionBytes / (regionBytes / size) : Math.ceilDiv(size, unitBytes) * unitBytes;
     }
