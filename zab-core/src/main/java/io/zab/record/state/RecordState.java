@@ -3,6 +3,7 @@ package io.zab.record.state;
 import io.zab.collect.PersistentMap;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One version of a replicated record. Immutable.
@@ -38,7 +39,8 @@ public record RecordState(long revision, List<Table> tables, PersistentMap<Integ
         return isCurrent(parts, base, Chain.NONE);
     }
 
-    private boolean isCurrent(List<Part> parts, long base, Chain own) {
+    /** Like {@link #isCurrent(List, long)}, for parts that also saw the writes of this chain. */
+    public boolean isCurrent(List<Part> parts, long base, Chain own) {
         for (Part part : parts) {
             if (!table(part.map()).isCurrent(part, base, own)) {
                 return false;
@@ -47,10 +49,16 @@ public record RecordState(long revision, List<Table> tables, PersistentMap<Integ
         return true;
     }
 
+    /** Returns the chain that a command would continue, or null if the command that it builds on has not won. */
+    public @Nullable Chain chainOf(Patch patch, int proposer) {
+        Chain own = patch.chained() ? chains.get(proposer) : Chain.NONE;
+        return own == null || (patch.chained() && own.lastId() != patch.id() - 1) ? null : own;
+    }
+
     /** @param nowMillis the leader's time of the command */
     public Applied apply(Patch patch, int proposer, long nowMillis) {
-        Chain own = patch.chained() ? chains.get(proposer) : Chain.NONE;
-        if (own == null || (patch.chained() && own.lastId() != patch.id() - 1)) {
+        Chain own = chainOf(patch, proposer);
+        if (own == null) {
             return new Applied(Verdict.ORPHANED, this);
         }
         Turns queue = turns.expire(proposer, nowMillis);

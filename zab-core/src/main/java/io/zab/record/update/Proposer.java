@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A batch does not wait for the commands in flight. It runs on their writes, and then wins only if they all do. A batch
  * without writes needs no command: a read barrier confirms it.
  *
- * <p><b>Invariants:</b> a caller learns an outcome only once the log or a barrier has confirmed what its run read. A function
- * runs again only if the writes of its last run, and those of all later updates, can never be applied.
+ * <p><b>Invariants:</b> every run sees a state that some serial order has, even if it will lose. A caller learns an outcome only
+ * once the log or a barrier has confirmed what its run read. A function runs again only if the writes of its last run, and those
+ * of all later updates, can never be applied.
  */
 public final class Proposer<S> {
     /** The result of {@link #advance} if only an update, an outcome or a new state can give it work. */
@@ -100,7 +101,11 @@ public final class Proposer<S> {
         }
         // A node in the queue always sends a command, because its reservation would otherwise last a whole turn.
         boolean queued = lost && head.turns().contains(self);
-        Batch<S> batch = reading != null ? reading : new Batch<>(head, unapplied(head));
+        List<Layer> unapplied = unapplied(head);
+        if (unapplied == null) {
+            return IDLE;
+        }
+        Batch<S> batch = reading != null ? reading : new Batch<>(head, unapplied);
         boolean ran = fill(batch);
         if (queued || batch.writes() || (!inFlight.isEmpty() && !batch.runs.isEmpty())) {
             reading = null;
@@ -145,12 +150,21 @@ public final class Proposer<S> {
                 || (!draining && !lost && inFlight.size() < Chain.LENGTH_MAX && bytes < driver.payloadBytesMax());
     }
 
-    /** A command that the state includes must not hide what other nodes have written since. */
-    private List<Layer> unapplied(RecordState head) {
+    /**
+     * Returns the writes in flight that the state lacks. A command that it includes must not hide what other nodes have written since.
+     *
+     * @return null if one of those commands is stale. With its writes, a function could see a state that no serial order has
+     */
+    private @Nullable List<Layer> unapplied(RecordState head) {
         Chain won = head.chains().get(self);
         List<Layer> layers = new ArrayList<>();
+        Chain own = null;
         for (Attempt<S> attempt : inFlight) {
-            if (won == null || won.lastId() - attempt.id < 0 || won.lastId() - nextId >= 0) {
+            if (won == null || won.lastId() - attempt.patch.id() < 0 || won.lastId() - nextId >= 0) {
+                own = layers.isEmpty() ? head.chainOf(attempt.patch, self) : own;
+                if (own == null || !attempt.isCurrent(head, own, layers)) {
+                    return null;
+                }
                 layers.add(attempt.layer);
             }
         }
@@ -213,7 +227,7 @@ public final class Proposer<S> {
         long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(2 * (batch.runNanos + roundTripNanos), deadline - now));
         int turnMillis = (int) Math.min(turnNanos / MILLISECOND, Integer.MAX_VALUE);
         Patch patch = new Patch(nextId++, batch.chained, batch.base.revision(), turnMillis, layer.parts());
-        Attempt<S> attempt = new Attempt<>(patch.id(), layer, PatchFormat.encode(patch), runs, deadline);
+        Attempt<S> attempt = new Attempt<>(patch, layer, runs, deadline);
         inFlight.add(attempt);
         driver.propose(attempt);
     }
@@ -262,7 +276,9 @@ public final class Proposer<S> {
             // An update without writes may run again only if no later one can have taken effect.
             List<Run<S>> runs = attempt.runs();
             int ended = runs.size();
-            while (attempt.id == nextId - 1 && ended > 0 && !runs.get(ended - 1).writes()) {
+            while (attempt.patch.id() == nextId - 1
+                    && ended > 0
+                    && !runs.get(ended - 1).writes()) {
                 ended--;
             }
             giveBack(runs.subList(ended, runs.size()));

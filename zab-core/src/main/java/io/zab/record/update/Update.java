@@ -8,6 +8,9 @@ public interface Update<S> {
     @Nullable
     Object run(S state);
 
+    /** Called before each run. Any thread may use {@code revoke} to make the maps of that run refuse every further use. */
+    default void onRun(Runnable revoke) {}
+
     /** Returns its deadline on the driver's clock. */
     long deadlineNanos();
 

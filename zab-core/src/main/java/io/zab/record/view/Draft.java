@@ -54,6 +54,7 @@ final class Draft implements Entries {
     private boolean scanned;
     private boolean cleared;
     private boolean closed;
+    private volatile boolean revoked;
     private int modifications;
 
     Draft(int map, MapCodec codec, Source source) {
@@ -72,7 +73,13 @@ final class Draft implements Entries {
             throw new IllegalStateException(
                     codec.name() + " or one of its views was used after its update's function had"
                             + " returned. Return a copy, such as List.copyOf(map.values()), or use read()");
+        } else if (revoked) {
+            throw new IllegalStateException(codec.name() + " was used after its update's deadline had passed");
         }
+    }
+
+    void revoke() {
+        revoked = true;
     }
 
     /** Notes the read of a key. */

@@ -14,22 +14,34 @@ public final class Workspace<S> {
     public record Effects(List<Part> parts, int version) {}
 
     private final RecordSchema<S> schema;
+    private final List<Draft> all = new ArrayList<>();
+
+    /** Those that the function has used. */
     private final List<Draft> drafts = new ArrayList<>();
 
     public Workspace(RecordSchema<S> schema, Source source) {
         this.schema = schema;
         for (int map = 0; map < schema.maps().size(); map++) {
-            drafts.add(new Draft(map, schema.maps().get(map), source));
+            all.add(new Draft(map, schema.maps().get(map), source));
         }
     }
 
     /** Runs the function once, and passes on what it throws. */
     public @Nullable Object run(Function<? super S, ? extends @Nullable Object> function) {
         try {
-            return function.apply(schema.create(Views.componentsOf(drafts)));
+            return function.apply(schema.create(Views.componentsOf(all)));
         } finally {
-            drafts.removeIf(draft -> !draft.close());
+            for (Draft draft : all) {
+                if (draft.close()) {
+                    drafts.add(draft);
+                }
+            }
         }
+    }
+
+    /** Makes the maps refuse every further use, because the function has outlasted its deadline. Any thread; it never waits. */
+    public void revoke() {
+        all.forEach(Draft::revoke);
     }
 
     /** Returns what the run has read, without its writes. */

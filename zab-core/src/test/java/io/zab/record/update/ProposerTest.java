@@ -10,6 +10,7 @@ import io.zab.record.state.Patch;
 import io.zab.record.state.PatchFormat;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Verdict;
+import io.zab.record.view.Workspace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -86,6 +87,36 @@ class ProposerTest {
     }
 
     @Test
+    void nothingBuildsOnAStaleCommandUntilItsVerdictArrives() {
+        Attempt<Names> doomed = send(new Call(names -> {
+            if (!names.all().contains("b")) {
+                names.all().add("a");
+            }
+        }));
+        addOnAnotherNode("b");
+        List<Set<String>> seen = new ArrayList<>();
+
+        advance(new Call(names -> seen.add(Set.copyOf(names.all()))));
+        assertThat(seen).isEmpty();
+
+        proposer.onLost(doomed, 1);
+        advance();
+        assertThat(seen).containsExactly(Set.of("b"));
+    }
+
+    @Test
+    void commandsThatReadEachOtherStayPipelinedWhileAnotherNodeWritesOtherKeys() {
+        send(new Call(names -> names.all().add("a")));
+        send(new Call(names -> names.all().remove("a")));
+        addOnAnotherNode("b");
+        Call next = new Call(names -> names.all().add("a"));
+
+        advance(next);
+
+        assertThat(next.runs).isOne();
+    }
+
+    @Test
     void nothingBuildsOnACommandWhosePredecessorHasAnUnknownOutcome() {
         Attempt<Names> first = send(new Call(names -> names.all().add("a")));
         send(new Call(names -> names.all().add("b")));
@@ -140,6 +171,14 @@ class ProposerTest {
     private void clearOnAnotherNode() {
         List<Part> clear = List.of(new Part(0, false, true, List.of()));
         head = head.apply(new Patch(1, false, head.revision(), 250, clear), 2, 0)
+                .state();
+    }
+
+    private void addOnAnotherNode(String name) {
+        Workspace<Names> workspace = new Workspace<>(RecordSchema.of(Names.class), new Batch<>(head, List.of()));
+        workspace.run(names -> names.all().add(name));
+        List<Part> parts = workspace.effects(1024, 1).parts();
+        head = head.apply(new Patch(1, false, head.revision(), 250, parts), 2, 0)
                 .state();
     }
 

@@ -11,14 +11,16 @@ import io.zab.testkit.record.sim.SimUpdate.End;
 import io.zab.testkit.record.sim.SimUpdate.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Repeats the functions of each winning command, one at a time, on the JDK's collections. It knows nothing about reads,
+ * Repeats the functions of each command, one at a time, on the JDK's collections. It knows nothing about reads,
  * revisions of keys or turns, and compares only results and contents.
  */
 final class SerialModel {
@@ -51,6 +53,11 @@ final class SerialModel {
     private final List<Store> versions = new ArrayList<>(List.of(Store.empty()));
 
     private final Map<Long, Attempt<Store>> proposed = new HashMap<>();
+    private final Set<Long> chained = new HashSet<>();
+
+    /** The revision that each winning command has made, by its id. */
+    private final Map<Long, Integer> revisions = new HashMap<>();
+
     private final Map<Run<Store>, Position> won = new IdentityHashMap<>();
 
     /** The positions of each process's updates, by their numbers. */
@@ -64,8 +71,33 @@ final class SerialModel {
         return versions.size() - 1;
     }
 
+    /** Checks that the runs saw what they would if the commands that they build on were repeated on their base. */
     void onProposed(Patch patch, Attempt<Store> attempt) {
         proposed.put(patch.id(), attempt);
+        if (patch.chained()) {
+            chained.add(patch.id());
+        }
+        long first = patch.id();
+        while (chained.contains(first) && revisions.getOrDefault(first - 1, Integer.MAX_VALUE) > patch.base()) {
+            first--;
+        }
+        Store model = versions.get((int) patch.base());
+        for (long id = first; id - patch.id() <= 0; id++) {
+            for (Run<Store> each : proposed.get(id).runs()) {
+                Result result = resultOf(each);
+                if (result != null && (each.writes() || id == patch.id())) {
+                    Repeated serial = Repeated.of((SimUpdate) each.update(), result, model);
+                    run.check(
+                            id != patch.id() || serial.matches(each, result),
+                            "Opaque",
+                            "%s saw %s, but sees %s after the earlier updates of its node",
+                            each.update(),
+                            result.getMessage(),
+                            serial.seen());
+                    model = serial.after();
+                }
+            }
+        }
     }
 
     /** Called when the first node applies a winning command. */
@@ -97,6 +129,7 @@ final class SerialModel {
             }
         }
         versions.add(model);
+        revisions.put(patch.id(), revision());
         Store real = Views.of(RecordRun.SCHEMA, state, ReadObserver.NONE);
         run.check(model.equals(real), "Serializable", "the state is %s, but the model's is %s", real, model);
         run.check(run.isActivated() || model.added().isEmpty(), "Parked", "an inactive map was written");
