@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.zab.Codec;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
@@ -21,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 class SettingTest {
@@ -46,6 +51,40 @@ class SettingTest {
         put(zab, "many");
         assertThat(limit.get()).as("the deleted value does not return").isEqualTo(10);
         assertThat(zab.mount().activeVersion()).isPositive();
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void warningSaysWhetherTheDefaultIsInUse(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Setting<Integer> limit = limit(zab);
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getFormattedMessage().startsWith("The setting")) {
+                    lines.add(event.getFormattedMessage());
+                }
+            }
+        };
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
+        logger.addAppender(log);
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        try {
+            put(zab, "many");
+            assertThat(limit.get()).isEqualTo(10);
+            assertThat(lines.take()).contains("uses its default value");
+
+            put(zab, "50");
+            put(zab, "more");
+            assertThat(limit.get()).isEqualTo(50);
+            assertThat(lines.take()).contains("keeps its last good value");
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(log);
+        }
     }
 
     @Test

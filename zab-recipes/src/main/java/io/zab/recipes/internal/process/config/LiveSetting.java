@@ -127,19 +127,20 @@ final class LiveSetting<T> implements Setting<T> {
     }
 
     private State<T> newestGood(List<Version> versions, T fallback) {
-        long revision = versions.getFirst().revision();
+        T value = fallback;
         Exception error = null;
         for (Version version : versions) {
             try {
-                return new State<>(versions.getFirst(), decode(version.toEntry(key)), error);
+                value = decode(version.toEntry(key));
+                break;
             } catch (IOException | RuntimeException e) {
-                if (error == null) {
-                    error = e;
-                    report(revision, e);
-                }
+                error = Objects.requireNonNullElse(error, e);
             }
         }
-        return new State<>(versions.getFirst(), fallback, error);
+        if (error != null) {
+            report(versions.getFirst().revision(), error, value);
+        }
+        return new State<>(versions.getFirst(), value, error);
     }
 
     private T decode(Optional<Entry> entry) throws IOException {
@@ -150,14 +151,15 @@ final class LiveSetting<T> implements Setting<T> {
                 ValueDecoder.decodeSetting(codec, entry.get().value()), "the codec returned null");
     }
 
-    private void report(long revision, Exception error) {
+    private void report(long revision, Exception error, @Nullable T inUse) {
         if (reportedRevision.getAndAccumulate(revision, Math::max) < revision) {
             String reason = Objects.requireNonNullElse(error.getMessage(), error.toString());
             store.reportRejection(key, revision, reason);
             LOG.warn(
-                    "The setting {} keeps its last good value, because revision {} cannot be decoded: {}. Write a valid"
+                    "The setting {} {}, because revision {} cannot be decoded: {}. Write a valid"
                             + " value, and use TextCodecs for a value that is written as text",
                     Checks.quote(key),
+                    Objects.deepEquals(inUse, defaultValue) ? "uses its default value" : "keeps its last good value",
                     revision,
                     Checks.quote(reason));
         }
@@ -187,7 +189,7 @@ final class LiveSetting<T> implements Setting<T> {
                 // The subscription may be behind the watch, which does not repeat what its reset contains.
                 Optional<Entry> entry =
                         entries.stream().filter(each -> each.key().equals(key)).findFirst();
-                deliver(decodeOrReport(entry).orElse(state.value()));
+                deliver(decodeOrReport(entry, state.value()).orElse(state.value()));
             } else {
                 resetRevision = state.version().revision();
                 deliver(state.value());
@@ -198,18 +200,18 @@ final class LiveSetting<T> implements Setting<T> {
         public void onChanges(List<Change> changes) {
             for (Change change : changes) {
                 if (change.key().equals(key) && change.revision() > resetRevision) {
-                    decodeOrReport(change.after()).ifPresent(this::deliver);
+                    decodeOrReport(change.after(), delivered).ifPresent(this::deliver);
                     // Keeps the last good value for get(), even if more bad ones follow than the history holds.
                     current();
                 }
             }
         }
 
-        private Optional<T> decodeOrReport(Optional<Entry> entry) {
+        private Optional<T> decodeOrReport(Optional<Entry> entry, @Nullable T inUse) {
             try {
                 return Optional.of(decode(entry));
             } catch (IOException | RuntimeException e) {
-                report(entry.orElseThrow().revision(), e);
+                report(entry.orElseThrow().revision(), e, inUse);
                 return Optional.empty();
             }
         }
