@@ -239,6 +239,7 @@ public final class NodeClient {
         if (token != null) {
             request.headers(fields -> fields.put(HttpHeader.AUTHORIZATION, "Bearer " + token));
         }
-        return body.length == 0 ? request : request.body(new BytesRequestContent(body));
+        // As an octet stream, a setting would not get the form of its earlier value.
+        return body.length == 0 ? request : request.body(new BytesRequestContent("text/plain", body));
     }
 }

@@ -16,6 +16,7 @@ import io.zab.recipes.internal.node.console.OperatorAction;
 import io.zab.recipes.internal.process.config.ViewWatcher;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,8 +63,10 @@ final class ConfigRoutes {
         String key = call.name(0, "key");
         long seen = condition(call);
         byte[] value = call.body();
+        String type = call.request().header("Content-Type");
+        boolean exact = type != null && type.toLowerCase(Locale.ROOT).startsWith("application/octet-stream");
         call.intends(ActionNames.of(OperatorAction.SET, key, seen));
-        return () -> call.inTime(call.operations(zab).put(key, seen, value))
+        return () -> call.inTime(call.operations(zab).put(key, seen, value, exact))
                 .thenApply(written -> written.warning() == null
                         ? Call.ok("revision", Json.large(written.revision()))
                         : Call.ok("revision", Json.large(written.revision()), "warning", written.warning()));

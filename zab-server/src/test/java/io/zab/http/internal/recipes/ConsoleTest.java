@@ -6,6 +6,7 @@ import io.zab.Codec;
 import io.zab.http.internal.http.RawClient;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
+import io.zab.recipes.config.TextCodecs;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
@@ -70,6 +71,67 @@ class ConsoleTest {
         assertThat(post("rollback?name=a/b&to=" + first + "&seen=" + first, "")).isEqualTo(412);
         assertThat(zab.config().get("a/b").get().orElseThrow().value(Codec.strings()))
                 .isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deletedSettingIsAddedInItsEarlierEncoding(boolean prefixed) throws Exception {
+        Codec<String> codec = prefixed ? Codec.strings() : TextCodecs.strings();
+        String key = "again/" + prefixed;
+        zab.config().as(codec).put(key, "one").get();
+        zab.config().delete(key).get();
+
+        assertThat(post("set?name=" + key + "&seen=0", "two")).isEqualTo(200);
+
+        assertThat(zab.config().get(key).get().orElseThrow().value()).isEqualTo(codec.encode("two"));
+    }
+
+    @Test
+    void putCommandKeepsTheEncodingOfAnExistingOrDeletedSetting() throws Exception {
+        var motd = zab.config().setting("motd", Codec.strings(), "default");
+        zab.config().as(Codec.strings()).put("motd", "").get();
+
+        command(0, "config put motd two");
+        assertThat(motd.get()).isEqualTo("two");
+        command(0, "config delete motd --yes");
+        command(0, "config put motd three");
+        assertThat(motd.get()).isEqualTo("three");
+    }
+
+    @Test
+    void putCommandServesAServiceThatHasMovedToTextCodecs() throws Exception {
+        zab.config().as(Codec.strings()).put("moved", "ten").get();
+
+        command(0, "config put moved 10");
+
+        assertThat(zab.config().setting("moved", TextCodecs.longs(), 0L).get()).isEqualTo(10);
+    }
+
+    @Test
+    void putStoresEncodedValuesAndOctetStreamsAsTheyAre() throws Exception {
+        zab.config().as(Codec.strings()).put("exact", "one").get();
+
+        cluster.send(1, "PUT /config/keys/exact", "\0\0\0\3two");
+        assertThat(zab.config().get("exact").get().orElseThrow().value(Codec.strings()))
+                .isEqualTo("two");
+        try (RawClient client = new RawClient(cluster.url(1).getPort())) {
+            client.put("/config/keys/exact?timeout=50000", "three", "Content-Type: application/octet-stream");
+        }
+        assertThat(zab.config().get("exact").get().orElseThrow().value())
+                .asString()
+                .isEqualTo("three");
+    }
+
+    @Test
+    void textForADeletedBinarySettingIsStoredWithAWarning() throws Exception {
+        zab.config().as(Codec.longs()).put("retyped", 7L).get();
+        zab.config().delete("retyped").get();
+
+        var answer = cluster.send(1, "POST /console/set?name=retyped&seen=0", "8");
+
+        assertThat(answer.json().get("warning")).asString().contains("was binary");
+        assertThat(zab.config().setting("retyped", TextCodecs.longs(), 0L).get())
+                .isEqualTo(8);
     }
 
     @Test

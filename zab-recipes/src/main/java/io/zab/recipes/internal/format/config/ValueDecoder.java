@@ -6,7 +6,9 @@ import io.zab.recipes.config.TextCodecs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Decodes a key's value, and fails where one of zab's binary codecs would misread text, or the reverse. */
 public final class ValueDecoder {
@@ -22,9 +24,22 @@ public final class ValueDecoder {
         return decode(codec, bytes, Long.BYTES);
     }
 
-    /** Operators type settings, so this also suspects values of an int's size. */
+    /**
+     * Operators type settings, so this also suspects values of an int's size. Their text keeps the length prefix of the
+     * key's earlier value, which a service that has moved to {@link TextCodecs} must therefore accept.
+     */
     public static <T> T decodeSetting(Codec<T> codec, byte[] bytes) throws IOException {
+        if (isTextCodec(codec) && hasLengthPrefix(bytes)) {
+            byte[] text = Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length);
+            if (text.length > 0 && IntStream.range(0, text.length).allMatch(i -> (text[i] & 0xff) >= '\t')) {
+                return codec.decode(text);
+            }
+        }
         return decode(codec, bytes, Integer.BYTES);
+    }
+
+    private static boolean isTextCodec(Codec<?> codec) {
+        return codec.getClass().getEnclosingClass() == TextCodecs.class;
     }
 
     private static <T> T decode(Codec<T> codec, byte[] bytes, int textBytesMin) throws IOException {
@@ -36,7 +51,7 @@ public final class ValueDecoder {
                 && isBinary(codec)) {
             throw new IOException("the value is text, but the codec is binary. Use TextCodecs for such a value");
         }
-        if (hasLengthPrefix(bytes) && type.getEnclosingClass() == TextCodecs.class) {
+        if (hasLengthPrefix(bytes) && isTextCodec(codec)) {
             throw new IOException("the value is binary, as from Codec.strings(), but the codec is one of TextCodecs");
         }
         return value;

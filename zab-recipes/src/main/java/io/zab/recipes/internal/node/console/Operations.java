@@ -19,10 +19,10 @@ import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.lock.Revocable;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -236,17 +236,24 @@ public final class Operations {
         return warning == null ? Map.of("name", name) : Map.of("name", name, "warning", warning);
     }
 
-    public CompletableFuture<Written> put(String key, long seen, byte[] value) {
-        CompletableFuture<Optional<Entry>> earlier = config.getLocal(key).exceptionally(_ -> Optional.empty());
+    /**
+     * Stores a value. Text gets the form of the key's last version, even if the key was deleted, so that its readers can
+     * decode it.
+     *
+     * @param exact whether to store the bytes as they are
+     */
+    public CompletableFuture<Written> put(String key, long seen, byte[] value, boolean exact) {
+        Txn txn = txn(key, seen);
         return logged(
-                        ActionNames.of(OperatorAction.SET, key, seen),
-                        commit(txn(key, seen).put(key, value)))
-                .thenCombine(
-                        earlier,
-                        (revision, entry) -> new Written(
-                                revision,
-                                entry.map(old -> Payload.warnAboutType(old.value(), value))
-                                        .orElse(null)));
+                ActionNames.of(OperatorAction.SET, key, seen),
+                config.history(key).thenCompose(versions -> {
+                    byte[] earlier = versions.isEmpty()
+                            ? new byte[0]
+                            : versions.getFirst().value();
+                    byte[] stored = exact ? value : Payload.encodeLike(earlier, value);
+                    return commit(txn.put(key, stored))
+                            .thenApply(revision -> new Written(revision, Payload.warnAboutType(earlier, stored)));
+                }));
     }
 
     /** Completes with the revision, or 0 if the key did not exist. */
@@ -268,7 +275,8 @@ public final class Operations {
                     current.filter(Entry::isEphemeral).isEmpty(),
                     RefusedException.INVALID,
                     "The key is ephemeral, and would become permanent. Change it on the node that registered it");
-            return refuseNumber(key, earlier).thenCompose(_ -> put(key, seen, Payload.encodeLike(earlier, text)));
+            return refuseNumber(key, earlier)
+                    .thenCompose(_ -> put(key, seen, text.getBytes(StandardCharsets.UTF_8), false));
         });
     }
 

@@ -6,12 +6,14 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a value as text, without knowing its codec. */
 public final class Payload {
     private static final int PREVIEW_BYTES = 200;
+    private static final String CONSEQUENCE = "A service that cannot read it keeps its last good value";
 
     private record Type(String name, Pattern form) {}
 
@@ -31,10 +33,9 @@ public final class Payload {
         return value.length >= Integer.BYTES && ByteBuffer.wrap(value).getInt() == value.length - Integer.BYTES;
     }
 
-    /** Encodes text in the form of an earlier value, so that the application can still decode it. */
-    static byte[] encodeLike(byte[] earlier, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return isFramed(earlier)
+    /** Gives plain text the length prefix of an earlier text, so that the application can still decode it. */
+    static byte[] encodeLike(byte[] earlier, byte[] bytes) {
+        return isFramed(earlier) && !isBinary(earlier) && !isFramed(bytes) && !isBinary(bytes)
                 ? ByteBuffer.allocate(Integer.BYTES + bytes.length)
                         .putInt(bytes.length)
                         .put(bytes)
@@ -44,10 +45,17 @@ public final class Payload {
 
     /** Returns whether the value may be text. Four zero bytes may be an empty string as well as a number. */
     static boolean isText(byte[] value) {
-        byte[] content = content(value);
-        String text = new String(content, StandardCharsets.UTF_8);
-        return text.chars().noneMatch(c -> Character.isISOControl(c) && "\t\r\n".indexOf(c) < 0)
-                && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
+        return isUtf8(content(value), c -> !Character.isISOControl(c) || "\t\r\n".indexOf(c) >= 0);
+    }
+
+    /** Unlike {@link #isText}, this allows the control characters that people paste, such as an escape. */
+    private static boolean isBinary(byte[] value) {
+        return !isUtf8(content(value), c -> c != 0);
+    }
+
+    private static boolean isUtf8(byte[] bytes, IntPredicate allowed) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.chars().allMatch(allowed) && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
     }
 
     static boolean isZero(byte[] value) {
@@ -79,16 +87,18 @@ public final class Payload {
         return text.toString();
     }
 
-    /** Returns a warning if a number or boolean is replaced by something else; otherwise null. */
+    /** Returns a warning if a number, a boolean or a binary value is replaced by something else; otherwise null. */
     static @Nullable String warnAboutType(byte[] earlier, byte[] next) {
+        if (isBinary(earlier)) {
+            return isBinary(next) ? null : "The value was binary, and the new one is text. " + CONSEQUENCE;
+        }
         String before = new String(content(earlier), StandardCharsets.UTF_8).strip();
         String after = new String(content(next), StandardCharsets.UTF_8).strip();
         return TYPES.stream()
                 .filter(type -> type.form.matcher(before).matches())
                 .findFirst()
                 .filter(type -> !type.form.matcher(after).matches())
-                .map(type -> "The value was " + type.name
-                        + ", and the new one is not. A service that cannot read it keeps its last good value")
+                .map(type -> "The value was " + type.name + ", and the new one is not. " + CONSEQUENCE)
                 .orElse(null);
     }
 }
