@@ -44,6 +44,16 @@ final class Additions {
         return empty ? Arrays.copyOfRange(bytes, HEADER_START_BYTES, bytes.length) : bytes;
     }
 
+    /** Returns the bytes that a value would have if none of its records had gained a component. */
+    static byte[] withoutHeader(byte[] bytes) {
+        ByteBuffer rest = ByteBuffer.wrap(bytes).position(MARKER.length);
+        for (int left = rest.getInt(); left > 0; left--) {
+            int length = rest.position(rest.position() + Integer.BYTES + 1).getInt();
+            rest.position(rest.position() + length);
+        }
+        return Arrays.copyOfRange(bytes, rest.position(), bytes.length);
+    }
+
     /** Whether the first {@code size} bytes agree with the marker, as far as both reach. */
     static boolean resemblesMarker(byte[] bytes, int size) {
         int length = Math.min(size, MARKER.length);

@@ -12,6 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -41,6 +42,8 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     // Only the JDK's methods are looked up by name, because a shrinker may rename or remove zab's own.
     private static final MethodHandle ACCEPT = find(BiConsumer.class, "accept", WRITER.erase());
     private static final MethodHandle APPLY = find(Function.class, "apply", READER.erase());
+    private static final MethodHandle IS_INSTANCE =
+            find(Class.class, "isInstance", methodType(boolean.class, Object.class));
 
     /**
      * @param where the record's class name and the component's name
@@ -53,6 +56,14 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
                 throws IllegalAccessException {
             return new Component(
                     where, MethodHandles.lookup().unreflect(accessor).asType(genericMethodType(1)), codec, versioned);
+        }
+
+        /** Returns a component that takes its value from the field, unless that is null. */
+        Component preferring(Field accessible) throws IllegalAccessException {
+            MethodHandle field =
+                    MethodHandles.lookup().unreflectGetter(accessible).asType(getter.type());
+            MethodHandle isSet = MethodHandles.filterReturnValue(field, IS_INSTANCE.bindTo(Object.class));
+            return new Component(where, MethodHandles.guardWithTest(isSet, field, getter), codec, versioned);
         }
 
         boolean isAdded() {
@@ -97,8 +108,14 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
      * The codec of a component that its record has gained.
      *
      * @param empty the value for bytes that lack the component
+     * @param keepsOrder whether an empty set or map is stored if it is sorted
      */
-    record Added(int position, int since, Object empty, Codec<Object> codec) implements Codec<Object> {
+    record Added(int position, int since, Object empty, Codec<Object> codec, boolean keepsOrder)
+            implements Codec<Object> {
+        Added(int position, int since, Object empty, Codec<Object> codec) {
+            this(position, since, empty, codec, false);
+        }
+
         @Override
         public void write(Object value, DataOutput out) throws IOException {
             if (out instanceof ByteOutput bytes && bytes.additions != null && !isEmpty(value)) {
@@ -114,7 +131,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
             if (stored != null) {
                 return stored;
             }
-            return codec instanceof ValueCollections.Kind kind ? ValueCollections.emptyOf(kind, empty) : empty;
+            return codec instanceof ValueCollections.Kind kind ? kind.absent() : empty;
         }
 
         @Override
@@ -124,7 +141,9 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
 
         /** A list over an exhausted cursor equals the empty list, but has a size. Its codec must see it, and fail. */
         private boolean isEmpty(Object value) {
-            return empty.equals(value) && !(value instanceof List<?> list && list.size() != 0);
+            return empty.equals(value)
+                    && !(value instanceof List<?> list && list.size() != 0)
+                    && !(keepsOrder && ValueCollections.isSorted(value));
         }
     }
 

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyCodecs {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
+    private static final int EACH_BYTE = 0x01010101;
     private static final Map<Class<?>, Codec<?>> ORDERED = new HashMap<>();
 
     static {
@@ -49,6 +50,17 @@ final class KeyCodecs {
     /** Returns the plain codec for a type without a natural order, and null for an unsupported one. */
     static @Nullable Codec<?> forType(Class<?> type) {
         return isOrdered(type) ? ORDERED.get(boxed(type)) : ValueCodecs.forType(type);
+    }
+
+    /** Like {@link #forType}, but only writes, and marks the bytes of each {@link KeyPattern.Field}. */
+    static @Nullable Codec<?> markingForType(Class<?> type) {
+        if (type == BigDecimal.class) {
+            return ValueCodecs.of(
+                    (number, out) -> writeDecimal(number, KeyPattern.SCALE_MARK, out), KeyCodecs::readDecimal);
+        } else if (type == ZonedDateTime.class) {
+            return ValueCodecs.of((time, out) -> writeZoned(time, KeyPattern.OFFSET_MARK, out), KeyCodecs::readZoned);
+        }
+        return forType(type);
     }
 
     static boolean isOrdered(Class<?> type) {
@@ -72,10 +84,10 @@ final class KeyCodecs {
                 Float.class,
                 (number, out) -> writeInt(mirror(Float.floatToIntBits(number)), out),
                 in -> Float.intBitsToFloat(mirror(readInt(in))));
-        add(BigDecimal.class, KeyCodecs::writeDecimal, KeyCodecs::readDecimal);
+        add(BigDecimal.class, (number, out) -> writeDecimal(number, 0, out), KeyCodecs::readDecimal);
         add(
                 BigInteger.class,
-                (number, out) -> writeDecimal(new BigDecimal(number), out),
+                (number, out) -> writeDecimal(new BigDecimal(number), 0, out),
                 in -> readDecimal(in).unscaledValue());
     }
 
@@ -93,14 +105,8 @@ final class KeyCodecs {
                 (offset, out) -> writeInt(-offset.getTotalSeconds(), out),
                 in -> ZoneOffset.ofTotalSeconds(-readInt(in)));
         add(OffsetTime.class, KeyCodecs::writeOffsetTime, KeyCodecs::readOffsetTime);
-        add(OffsetDateTime.class, KeyCodecs::writeMoment, KeyCodecs::readMoment);
-        add(
-                ZonedDateTime.class,
-                (time, out) -> {
-                    writeMoment(time.toOffsetDateTime(), out);
-                    writeText(time.getZone().getId(), out);
-                },
-                in -> readMoment(in).atZoneSameInstant(ZoneId.of(readText(in))));
+        add(OffsetDateTime.class, (time, out) -> writeMoment(time, 0, out), KeyCodecs::readMoment);
+        add(ZonedDateTime.class, (time, out) -> writeZoned(time, 0, out), KeyCodecs::readZoned);
     }
 
     private static <T> void add(Class<T> type, ValueCodecs.Writer<T> writer, ValueCodecs.Reader<T> reader) {
@@ -179,7 +185,7 @@ final class KeyCodecs {
     }
 
     /** Writes the sign, the magnitude and the digits without trailing zeros. The scale follows, so 1.0 precedes 1.00. */
-    private static void writeDecimal(BigDecimal number, DataOutput out) throws IOException {
+    private static void writeDecimal(BigDecimal number, int mark, DataOutput out) throws IOException {
         int sign = number.signum();
         out.writeByte(sign + 1);
         if (sign != 0) {
@@ -195,7 +201,7 @@ final class KeyCodecs {
             }
             out.writeByte(mask);
         }
-        writeInt(number.scale(), out);
+        writeInt(number.scale() ^ (mark * EACH_BYTE), out);
     }
 
     private static BigDecimal readDecimal(DataInput in) throws IOException {
@@ -227,10 +233,19 @@ final class KeyCodecs {
         return OffsetTime.of(LocalTime.ofNanoOfDay(utc + offset * NANOS_PER_SECOND), ZoneOffset.ofTotalSeconds(offset));
     }
 
-    private static void writeMoment(OffsetDateTime time, DataOutput out) throws IOException {
+    private static void writeZoned(ZonedDateTime time, int mark, DataOutput out) throws IOException {
+        writeMoment(time.toOffsetDateTime(), mark, out);
+        writeText(time.getZone().getId(), out);
+    }
+
+    private static ZonedDateTime readZoned(DataInput in) throws IOException {
+        return readMoment(in).atZoneSameInstant(ZoneId.of(readText(in)));
+    }
+
+    private static void writeMoment(OffsetDateTime time, int mark, DataOutput out) throws IOException {
         writeLong(time.toEpochSecond(), out);
         out.writeInt(time.getNano());
-        writeInt(time.getOffset().getTotalSeconds(), out);
+        writeInt(time.getOffset().getTotalSeconds() ^ (mark * EACH_BYTE), out);
     }
 
     private static OffsetDateTime readMoment(DataInput in) throws IOException {

@@ -7,61 +7,57 @@ import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the keys and values of one component of a replicated record. A set's values have no bytes. Immutable. */
+/** Encodes the keys and values of one component of a replicated record. A set's values have no bytes. Thread-safe. */
 public final class MapCodec {
     /** The value of each element of a set. */
     public static final Object PRESENT = true;
 
     private static final byte[] NO_BYTES = {};
-    private static final Set<String> MUTABLE_KINDS = Set.of("List", "Set", "Map", "byte[]");
-    private static final Set<String> ORDERED_KINDS = Set.of("Set", "Map");
+    private static final ValueShape SHAPE_OF_PRESENT = ValueShape.of(boolean.class);
 
     /** Bounds the heap that the encoding of an oversized key takes. */
     private static final int KEY_BYTES_MAX = 64 << 20;
 
-    /** @param ordered whether a value can contain a set or map, whose order is stored */
-    private record Values(Codec<Object> unmodifiable, Codec<Object> modifiable, boolean mutable, boolean ordered) {}
-
     private final String name;
     private final int since;
+    private final boolean sorted;
     private final Class<?> keyClass;
-    private final Codec<Object> keys;
+    private final ComponentCodec keys;
     private final boolean keysHaveAdditions;
-    private final @Nullable Values values;
+    private final boolean keysHaveFields;
     private final @Nullable Comparator<Object> comparator;
+    private final @Nullable ComponentCodec values;
+    private final ValueShape shape;
+
+    /** Whether a value can contain a set or map, whose order is stored. */
+    private final boolean valuesHaveOrder;
+
+    private final boolean valuesHaveConstructors;
 
     /** @param value null for a set */
-    MapCodec(String name, int since, Type key, @Nullable Type value) {
+    MapCodec(String name, int since, boolean sorted, Type key, @Nullable Type value) {
         this.name = name;
         this.since = since;
-        this.keys = RecordCodec.ofComponent(key, "The key of " + name, Dialect.KEY);
+        this.sorted = sorted;
+        this.keys = ComponentCodec.ofKeys(name, key);
         this.keyClass = (Class<?>) (key instanceof ParameterizedType generic ? generic.getRawType() : key);
         this.keysHaveAdditions = LayoutNode.describe(key).hasAdditions();
-        this.values = value == null ? null : valuesOf(value, "The value of " + name);
-        // Decimals that differ only in their scale are two keys here, but equal in their natural order.
-        this.comparator = KeyCodecs.isOrdered(keyClass) && keyClass != BigDecimal.class
+        this.keysHaveFields = keys.shape().contains(ZonedDateTime.class)
+                || (sorted && keys.shape().contains(BigDecimal.class));
+        this.comparator = KeyCodecs.isOrdered(keyClass)
                 ? null
-                : Comparator.comparing(this::encodeKey, Arrays::compareUnsigned);
-    }
-
-    private static Values valuesOf(Type type, String where) {
-        Codec<Object> unmodifiable = RecordCodec.ofComponent(type, where, Dialect.VALUE);
-        LayoutNode layout = LayoutNode.describe(type);
-        boolean mutable = contains(layout, MUTABLE_KINDS);
-        return new Values(
-                unmodifiable,
-                mutable ? RecordCodec.ofComponent(type, where, Dialect.MODIFIABLE_VALUE) : unmodifiable,
-                mutable,
-                contains(layout, ORDERED_KINDS));
-    }
-
-    private static boolean contains(LayoutNode type, Set<String> kinds) {
-        return kinds.contains(type.kind()) || type.children().stream().anyMatch(child -> contains(child, kinds));
+                : (first, second) -> patternOf(second, encodeKey(second)).orderOf(encodeKey(first));
+        this.values = value == null ? null : ComponentCodec.ofValues(name, value);
+        this.shape = values == null ? SHAPE_OF_PRESENT : values.shape();
+        this.valuesHaveOrder = shape.contains(Set.class, Map.class);
+        this.valuesHaveConstructors = shape.containsRecord();
     }
 
     /** Returns a name such as {@code Seats.guests}. */
@@ -78,12 +74,13 @@ public final class MapCodec {
         return values == null;
     }
 
-    /** Returns whether a value can be changed in place. */
-    public boolean hasMutableValues() {
-        return values != null && values.mutable();
+    public boolean isSorted() {
+        return sorted;
     }
 
-    /** Returns the order of the keys, or null if it is their natural one. */
+    // ---- Keys
+
+    /** Returns the order of a sorted component's keys, or null if it is their natural one. */
     public @Nullable Comparator<Object> comparator() {
         return comparator;
     }
@@ -96,80 +93,111 @@ public final class MapCodec {
             throw new ClassCastException(name + " has " + (isSet() ? "elements" : "keys") + " of the type "
                     + keyClass.getName() + ", but was given a " + key.getClass().getName());
         }
-        byte[] bytes = encode(keys, key, KEY_BYTES_MAX, "key");
+        return encodeKey(keys.readOnly(), key);
+    }
+
+    private byte[] encodeKey(Codec<Object> codec, Object key) {
+        byte[] bytes = keys.encode(codec, key, KEY_BYTES_MAX);
         // A key must keep its bytes when its record gains a component.
         return keysHaveAdditions ? Additions.withoutEmptyHeader(bytes) : bytes;
     }
 
     public Object decodeKey(byte[] bytes) {
-        return decode(keys, bytes, "key");
+        return keys.decode(keys.readOnly(), bytes);
+    }
+
+    /** Returns whether a stored key can have other bytes than an equal key gets now. */
+    public boolean hasEquivalentKeys() {
+        return keysHaveFields || keysHaveAdditions;
+    }
+
+    /** @param bytes the key's own */
+    public KeyPattern patternOf(Object key, byte[] bytes) {
+        return keysHaveFields
+                ? KeyPattern.of(bytes, encodeKey(keys.variant(Dialect.MARKED_KEY), key), sorted)
+                : KeyPattern.exactly(bytes);
+    }
+
+    /** Returns the bytes that a key has without its added components, or null if it has none. */
+    public byte @Nullable [] withoutAdditions(byte[] key) {
+        return keysHaveAdditions && Additions.hasHeader(key) ? Additions.withoutHeader(key) : null;
+    }
+
+    // ---- Values
+
+    public ValueShape shape() {
+        return shape;
+    }
+
+    /** Returns whether a value can be changed in place. */
+    public boolean hasMutableValues() {
+        return shape.isMutable();
     }
 
     /** @throws PayloadTooLargeException soon after {@code bytesMax} */
     public byte[] encodeValue(Object value, int bytesMax) {
-        return values == null ? NO_BYTES : encode(values.unmodifiable(), value, bytesMax, "value");
+        return values == null ? NO_BYTES : values.encode(values.readOnly(), value, bytesMax);
     }
 
-    /** Returns whether new bytes differ from the stored ones only because a constructor reorders a set or map, as {@code Set.copyOf} does. */
-    public boolean isOnlyReordered(byte[] stored, byte[] value) {
-        try {
-            return values != null
-                    && values.ordered()
-                    && stored.length == value.length
-                    && !Arrays.equals(stored, value)
-                    && Arrays.equals(
-                            values.modifiable().encode(values.modifiable().decode(stored)), value);
-        } catch (IOException _) {
-            return false;
-        }
+    public Object decodeValue(byte[] bytes, boolean modifiable) {
+        return values == null ? PRESENT : values.decode(modifiable ? values.modifiable() : values.readOnly(), bytes);
+    }
+
+    Object decodeTrackedValue(byte[] bytes) {
+        return values == null || !shape.isMutable()
+                ? decodeValue(bytes, true)
+                : values.decode(values.variant(Dialect.TRACKED_VALUE), bytes);
+    }
+
+    /** Returns the bytes of a stored value after its constructors have run, which may fill in a default or reorder a set. */
+    public byte[] reconstruct(byte[] stored) {
+        return valuesHaveConstructors ? encodeValue(decodeValue(stored, true), ByteOutput.UNLIMITED) : stored;
     }
 
     /** Checks that a value still satisfies its constructors after a change in place, and that it loses no comparator. */
     public void requireReadable(byte[] value) {
-        if (values == null || !values.mutable()) {
+        if (values == null || !shape.isMutable()) {
             return;
         }
         Object copy;
         try {
-            copy = values.modifiable().decode(value);
+            copy = values.decodeOrFail(values.modifiable(), value);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     name + " cannot store a value that it could not read again: " + e.getMessage(), e);
         }
-        if (values.ordered()) {
+        if (valuesHaveOrder) {
             var _ = encodeValue(copy, ByteOutput.UNLIMITED);
         }
     }
 
-    public Object decodeValue(byte[] bytes, boolean modifiable) {
-        return values == null
-                ? PRESENT
-                : decode(modifiable ? values.modifiable() : values.unmodifiable(), bytes, "value");
+    // ---- Versions
+
+    /** Returns the lowest version that can read a key. */
+    public int sinceOfKey(byte[] key) {
+        return Math.max(since, keys.readOnly().since(decodeKey(key)));
     }
 
-    /** Returns the lowest version that can read an entry. */
-    public int since(Object key, Object value) {
-        return Math.max(
-                Math.max(since, keys.since(key)),
-                values == null ? 1 : values.unmodifiable().since(value));
+    /** Returns the lowest version that can read the result of {@link #encodeValue}. */
+    public int sinceOfValue(Object value) {
+        return values == null ? 1 : values.readOnly().since(value);
     }
 
-    private byte[] encode(Codec<Object> codec, Object value, int bytesMax, String part) {
-        try {
-            return codec.encode(value, bytesMax);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(name + " cannot store this " + part + ": " + e.getMessage(), e);
+    /**
+     * Returns bytes that an older version can read and that decode to the same value, or null. There are such bytes if the newer
+     * components are only empty sets or maps that a constructor sorts anyway.
+     *
+     * @param bytes the result of {@link #encodeValue}
+     */
+    public byte @Nullable [] encodeValueFor(int version, Object value, byte[] bytes) {
+        if (values == null || !valuesHaveOrder) {
+            return null;
         }
-    }
-
-    private Object decode(Codec<Object> codec, byte[] bytes, String part) {
-        try {
-            return codec.decode(bytes);
-        } catch (IOException e) {
-            throw new IllegalStateException(
-                    "This release cannot read a stored " + part + " of " + name + ": " + e.getMessage()
-                            + ". Its types and constructors must accept all that any release has stored",
-                    e);
+        Codec<Object> older = values.variant(Dialect.VALUE, version);
+        if (older.since(value) > version) {
+            return null;
         }
+        byte[] without = values.encode(older, value, ByteOutput.UNLIMITED);
+        return Arrays.equals(reconstruct(without), reconstruct(bytes)) ? without : null;
     }
 }

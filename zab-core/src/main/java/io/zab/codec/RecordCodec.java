@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -37,15 +38,31 @@ final class RecordCodec {
         VALUE,
         /** The same bytes, but decoded collections can be changed. */
         MODIFIABLE_VALUE,
+        /** The same again, and each decoded collection has a {@link ChangeTracker}. */
+        TRACKED_VALUE,
+        /** Like {@link #MODIFIABLE_VALUE}, but an added set or map of enums that the bytes lack is an {@code EnumSet} or {@code EnumMap}. */
+        LENIENT_VALUE,
         /** The bytes of {@link KeyCodecs}, which sort as the values do. */
-        KEY
+        KEY,
+        /** The same bytes, decoded as {@link #LENIENT_VALUE} does. */
+        LENIENT_KEY,
+        /** Those bytes with the marks of a {@link KeyPattern}. */
+        MARKED_KEY;
+
+        boolean isValue() {
+            return this == VALUE || this == MODIFIABLE_VALUE || this == TRACKED_VALUE || this == LENIENT_VALUE;
+        }
+
+        boolean isModifiable() {
+            return this == LENIENT_KEY || (isValue() && this != VALUE);
+        }
     }
 
     /** New method handles are slow until the JIT has compiled them, so each type is derived once. */
     private static final ClassValue<Codec<?>> CODECS = new ClassValue<>() {
         @Override
         protected Codec<?> computeValue(Class<?> type) {
-            RecordCodec derivation = new RecordCodec(Dialect.PLAIN);
+            RecordCodec derivation = new RecordCodec(Dialect.PLAIN, Integer.MAX_VALUE);
             Codec<Object> layout = derivation.deriveStructure(type);
             return new EvolvingCodec<>(type, layout, derivation.hasAdditions, false);
         }
@@ -61,13 +78,21 @@ final class RecordCodec {
 
     private final Dialect dialect;
 
-    private RecordCodec(Dialect dialect) {
+    private final int readerVersion;
+
+    private RecordCodec(Dialect dialect, int readerVersion) {
+        this.readerVersion = readerVersion;
         this.dialect = dialect;
     }
 
     /** Derives a strict codec for any type that a record's component may have. */
     static Codec<Object> ofComponent(Type type, String where, Dialect dialect) {
-        RecordCodec derivation = new RecordCodec(dialect);
+        return ofComponent(type, where, dialect, Integer.MAX_VALUE);
+    }
+
+    /** @param readerVersion an empty component of a later version is omitted, even if it thereby loses its order */
+    static Codec<Object> ofComponent(Type type, String where, Dialect dialect, int readerVersion) {
+        RecordCodec derivation = new RecordCodec(dialect, readerVersion);
         Codec<Object> layout = derivation.derive(type, where);
         return new EvolvingCodec<>(Object.class, layout, derivation.hasAdditions, true);
     }
@@ -91,7 +116,11 @@ final class RecordCodec {
             boolean structured = plain.isRecord() || (plain.isInterface() && plain.isSealed());
             codec = structured
                     ? deriveStructure(plain)
-                    : dialect == Dialect.KEY ? KeyCodecs.forType(plain) : ValueCodecs.forType(plain);
+                    : switch (dialect) {
+                        case KEY, LENIENT_KEY -> KeyCodecs.forType(plain);
+                        case MARKED_KEY -> KeyCodecs.markingForType(plain);
+                        default -> ValueCodecs.forType(plain);
+                    };
         }
         if (codec == null) {
             throw new IllegalArgumentException(where + " has the unsupported type " + type.getTypeName()
@@ -103,29 +132,31 @@ final class RecordCodec {
     }
 
     private @Nullable Codec<?> deriveCollection(Type collection, Type[] arguments, String where) {
-        boolean modifiable = dialect == Dialect.MODIFIABLE_VALUE;
-        boolean keepsOrder = modifiable || dialect == Dialect.VALUE;
         if (collection == List.class) {
             if (isEmptyRecord(arguments[0])) {
                 throw new IllegalArgumentException(where + " is a list of records without data. Store a count instead");
             }
             Codec<List<Object>> list = new CollectionCodecs.ListOf<>(derive(arguments[0], where));
-            return modifiable ? new ValueCollections.ModifiableList<>(list) : list;
+            return dialect.isModifiable() ? new ValueCollections.ModifiableList<>(list, dialect) : list;
         }
         if (collection == Set.class) {
             Codec<Object> elements = derive(arguments[0], where);
-            return keepsOrder
-                    ? new ValueCollections.OrderedSet<>(elements, modifiable)
-                    : new CollectionCodecs.SetOf<>(elements);
+            return dialect.isValue()
+                    ? new ValueCollections.OrderedSet<>(elements, arguments[0], dialect)
+                    : inKey(new CollectionCodecs.SetOf<>(elements), arguments[0]);
         }
         if (collection == Map.class) {
             Codec<Object> keys = derive(arguments[0], where);
             Codec<Object> values = derive(arguments[1], where);
-            return keepsOrder
-                    ? new ValueCollections.OrderedMap<>(keys, values, modifiable)
-                    : new CollectionCodecs.MapOf<>(keys, values);
+            return dialect.isValue()
+                    ? new ValueCollections.OrderedMap<>(keys, values, arguments[0], dialect)
+                    : inKey(new CollectionCodecs.MapOf<>(keys, values), arguments[0]);
         }
         return collection == Optional.class ? new CollectionCodecs.OptionalOf<>(derive(arguments[0], where)) : null;
+    }
+
+    private <C> Codec<C> inKey(Codec<C> setOrMap, Type key) {
+        return dialect == Dialect.LENIENT_KEY ? new ValueCollections.ModifiableCopy<>(setOrMap, key) : setOrMap;
     }
 
     /** A list of these would take no bytes per element, so a corrupt length could exhaust the heap. */
@@ -201,7 +232,11 @@ final class RecordCodec {
                             where + " has @Since(" + since + "). Use a version of at least 2");
                 }
                 codec = new ComposedRecord.Added(
-                        components.size(), since, emptyValue(component.getType(), where), codec);
+                        components.size(),
+                        since,
+                        emptyValue(component.getType(), where),
+                        codec,
+                        dialect.isValue() && since <= readerVersion);
                 hasAdditions = true;
                 versionMarks++;
             }
@@ -210,7 +245,14 @@ final class RecordCodec {
                         + "), which is newer. Append new components at the end of the record");
             }
             previous = since;
-            components.add(Component.of(where, accessor, codec, versionMarks > marksBefore));
+            Component derived = Component.of(where, accessor, codec, versionMarks > marksBefore);
+            // An accessor's copy or read-only view would hide that a set or map is sorted.
+            boolean hasOrder = dialect.isValue()
+                    && ValueShape.of(component.getGenericType()).contains(Set.class, Map.class);
+            components.add(
+                    hasOrder && ValueShape.fieldOf(component) instanceof Field field
+                            ? derived.preferring(field)
+                            : derived);
         }
         return components;
     }

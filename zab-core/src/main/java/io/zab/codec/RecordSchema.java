@@ -81,7 +81,8 @@ public final class RecordSchema<S> {
             throw new IllegalArgumentException(name + " is a raw " + declared.getSimpleName() + ". Add type arguments");
         }
         Type[] arguments = generic.getActualTypeArguments();
-        MapCodec map = new MapCodec(name, since, arguments[0], arguments.length == 2 ? arguments[1] : null);
+        MapCodec map = new MapCodec(
+                name, since, SORTED.contains(declared), arguments[0], arguments.length == 2 ? arguments[1] : null);
         String problem = SORTED.contains(declared) ? whyUnsortable(arguments[0]) : null;
         if (problem != null) {
             throw new IllegalArgumentException(

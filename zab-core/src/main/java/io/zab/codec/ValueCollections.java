@@ -1,9 +1,11 @@
 package io.zab.codec;
 
 import io.zab.Codec;
+import io.zab.codec.RecordCodec.Dialect;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,9 +35,10 @@ final class ValueCollections {
 
     private ValueCollections() {}
 
-    /** A codec of collections that the caller may change, if it is {@link #modifiable}. */
+    /** A codec of collections whose class depends on the dialect. */
     sealed interface Kind {
-        boolean modifiable();
+        /** Returns the value of an added component that the bytes lack. */
+        Object absent();
     }
 
     /** A decoded collection that had a comparator. It cannot be stored, so a record's constructor must sort it again. */
@@ -47,15 +50,33 @@ final class ValueCollections {
     @SuppressWarnings("serial")
     private static final class UnsortedMap<K, V> extends LinkedHashMap<K, V> implements LostComparator {}
 
-    /** Returns the value of an added component that the bytes lack. */
-    static Object emptyOf(Kind kind, Object unmodifiable) {
-        return !kind.modifiable()
-                ? unmodifiable
-                : switch (kind) {
-                    case ModifiableList<?> _ -> new ArrayList<>();
-                    case OrderedSet<?> _ -> new LinkedHashSet<>();
-                    case OrderedMap<?, ?> _ -> new LinkedHashMap<>();
-                };
+    static boolean isSorted(Object collection) {
+        return collection instanceof SortedSet
+                || collection instanceof SortedMap
+                || collection instanceof EnumSet
+                || collection instanceof EnumMap
+                || collection instanceof LostComparator;
+    }
+
+    private static <C> C trackedIn(Dialect dialect, C collection) {
+        return dialect == Dialect.TRACKED_VALUE && !(collection instanceof LostComparator)
+                ? ChangeTracker.track(collection)
+                : collection;
+    }
+
+    private static boolean isEnum(Type type) {
+        return type instanceof Class<?> plain && plain.isEnum();
+    }
+
+    /** {@code EnumSet.copyOf} refuses any other empty set, and also a wrapper. */
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static <T> Set<T> emptyEnumSet(Type type) {
+        return EnumSet.noneOf((Class) type);
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static <K, V> Map<K, V> emptyEnumMap(Type type) {
+        return new EnumMap((Class) type);
     }
 
     private static int orderOf(Object collection) throws IOException {
@@ -74,10 +95,37 @@ final class ValueCollections {
         return comparator == null || comparator.equals(Comparator.naturalOrder()) ? NATURAL_ORDER : BY_COMPARATOR;
     }
 
-    record ModifiableList<T>(Codec<List<T>> list) implements Codec<List<T>>, Kind {
+    /** A set or map within a key, for a constructor that changes it or copies it as one of enums. */
+    record ModifiableCopy<C>(Codec<C> setOrMap, Type key) implements Codec<C>, Kind {
         @Override
-        public boolean modifiable() {
-            return true;
+        public Object absent() {
+            return copyOf(setOrMap instanceof CollectionCodecs.SetOf ? Set.of() : Map.of());
+        }
+
+        private Object copyOf(Object decoded) {
+            if (decoded instanceof Set<?> set) {
+                return set.isEmpty() && isEnum(key) ? emptyEnumSet(key) : new LinkedHashSet<>(set);
+            }
+            Map<?, ?> map = (Map<?, ?>) decoded;
+            return map.isEmpty() && isEnum(key) ? emptyEnumMap(key) : new LinkedHashMap<>(map);
+        }
+
+        @Override
+        public void write(C value, DataOutput out) throws IOException {
+            setOrMap.write(value, out);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public C read(DataInput in) throws IOException {
+            return (C) copyOf(setOrMap.read(in));
+        }
+    }
+
+    record ModifiableList<T>(Codec<List<T>> list, Dialect dialect) implements Codec<List<T>>, Kind {
+        @Override
+        public Object absent() {
+            return trackedIn(dialect, new ArrayList<>());
         }
 
         @Override
@@ -87,7 +135,7 @@ final class ValueCollections {
 
         @Override
         public List<T> read(DataInput in) throws IOException {
-            return new ArrayList<>(list.read(in));
+            return trackedIn(dialect, new ArrayList<>(list.read(in)));
         }
 
         @Override
@@ -96,14 +144,22 @@ final class ValueCollections {
         }
     }
 
-    record OrderedSet<T>(Codec<T> elements, boolean modifiable) implements Codec<Set<T>>, Kind {
+    record OrderedSet<T>(Codec<T> elements, Type element, Dialect dialect) implements Codec<Set<T>>, Kind {
+        @Override
+        public Object absent() {
+            if (dialect == Dialect.LENIENT_VALUE && isEnum(element)) {
+                return emptyEnumSet(element);
+            }
+            return dialect.isModifiable() ? trackedIn(dialect, new LinkedHashSet<>()) : Set.of();
+        }
+
         @Override
         public void write(Set<T> set, DataOutput out) throws IOException {
             out.writeByte(orderOf(set));
             List<T> copy = new ArrayList<>(set);
             out.writeInt(copy.size());
-            for (T element : copy) {
-                elements.write(CollectionCodecs.present(element, "set"), out);
+            for (T each : copy) {
+                elements.write(CollectionCodecs.present(each, "set"), out);
             }
         }
 
@@ -117,8 +173,10 @@ final class ValueCollections {
             for (int left = ValueCodecs.readLength(in); left > 0; left--) {
                 CollectionCodecs.requireNew(set.add(elements.read(in)), "set");
             }
-            if (modifiable) {
-                return set;
+            if (set.isEmpty() && set instanceof SortedSet && isEnum(element)) {
+                return emptyEnumSet(element);
+            } else if (dialect.isModifiable()) {
+                return trackedIn(dialect, set);
             }
             return set instanceof NavigableSet<T> sorted
                     ? Collections.unmodifiableNavigableSet(sorted)
@@ -131,7 +189,16 @@ final class ValueCollections {
         }
     }
 
-    record OrderedMap<K, V>(Codec<K> keys, Codec<V> values, boolean modifiable) implements Codec<Map<K, V>>, Kind {
+    record OrderedMap<K, V>(Codec<K> keys, Codec<V> values, Type key, Dialect dialect)
+            implements Codec<Map<K, V>>, Kind {
+        @Override
+        public Object absent() {
+            if (dialect == Dialect.LENIENT_VALUE && isEnum(key)) {
+                return emptyEnumMap(key);
+            }
+            return dialect.isModifiable() ? trackedIn(dialect, new LinkedHashMap<>()) : Map.of();
+        }
+
         @Override
         public void write(Map<K, V> map, DataOutput out) throws IOException {
             out.writeByte(orderOf(map));
@@ -158,8 +225,10 @@ final class ValueCollections {
             for (int left = ValueCodecs.readLength(in); left > 0; left--) {
                 CollectionCodecs.requireNew(map.put(keys.read(in), values.read(in)) == null, "map");
             }
-            if (modifiable) {
-                return map;
+            if (map.isEmpty() && map instanceof SortedMap && isEnum(key)) {
+                return emptyEnumMap(key);
+            } else if (dialect.isModifiable()) {
+                return trackedIn(dialect, map);
             }
             return map instanceof NavigableMap<K, V> sorted
                     ? Collections.unmodifiableNavigableMap(sorted)

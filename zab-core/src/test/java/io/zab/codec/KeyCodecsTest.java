@@ -123,7 +123,7 @@ class KeyCodecsTest {
     }
 
     private static MapCodec codecOf(Class<?> type) {
-        return new MapCodec("keys", 1, type, null);
+        return new MapCodec("keys", 1, true, type, null);
     }
 
     @SafeVarargs

@@ -24,6 +24,11 @@ sealed interface Entries permits Draft, Frozen {
     /** Returns the value that was put for a key since {@code earlier} was read, or else that value. It never throws. */
     Object refresh(Key key, Object earlier);
 
+    /** Returns keys that are, or recently were, present. Check each with {@link #contains}. */
+    default PersistentMap<Key, Cell> appliedKeys() {
+        return scan();
+    }
+
     /** Throws if the map is read-only. */
     default void requireWritable() {}
 

@@ -75,7 +75,8 @@ final class EntrySetView extends AbstractSet<Map.Entry<Object, Object>> {
         public Object setValue(Object next) {
             Object old = getValue();
             if (map.entries().contains(encoded)) {
-                map.replace(encoded, next);
+                map.requireValue(next);
+                map.entries().put(encoded, next);
             }
             value = next;
             return old;

@@ -1,5 +1,6 @@
 package io.zab.record.view;
 
+import io.zab.codec.KeyPattern;
 import io.zab.collect.PersistentMap;
 import io.zab.record.state.Key;
 import org.jspecify.annotations.Nullable;
@@ -8,27 +9,31 @@ import org.jspecify.annotations.Nullable;
 record Range(@Nullable Bound low, @Nullable Bound high) {
     static final Range ALL = new Range(null, null);
 
-    record Bound(Key key, boolean inclusive) {}
+    record Bound(KeyPattern key, boolean inclusive) {}
 
     boolean contains(Key key) {
-        return admits(new Bound(key, true));
+        return admits(key.bytes(), true);
     }
 
     /** As in a {@code TreeMap}, an exclusive bound may lie on an exclusive bound of this range. */
-    private boolean admits(Bound bound) {
-        return (low == null || isInside(bound.key().compareTo(low.key()), low, bound))
-                && (high == null || isInside(high.key().compareTo(bound.key()), high, bound));
+    private boolean admits(byte[] key, boolean inclusive) {
+        return (low == null || isInside(low.key().orderOf(key), low, inclusive))
+                && (high == null || isInside(-high.key().orderOf(key), high, inclusive));
     }
 
-    private static boolean isInside(int distance, Bound outer, Bound inner) {
-        return distance > 0 || (distance == 0 && (outer.inclusive() || !inner.inclusive()));
+    private boolean admits(Bound bound) {
+        return admits(bound.key().bytes(), bound.inclusive());
+    }
+
+    private static boolean isInside(int distance, Bound outer, boolean inclusive) {
+        return distance > 0 || (distance == 0 && (outer.inclusive() || !inclusive));
     }
 
     /** Replaces the bounds that are not null. */
     Range narrow(@Nullable Bound from, @Nullable Bound to) {
         if ((from != null && !admits(from)) || (to != null && !admits(to))) {
             throw new IllegalArgumentException("The bound is outside the range of this view");
-        } else if (from != null && to != null && from.key().compareTo(to.key()) > 0) {
+        } else if (from != null && to != null && to.key().orderOf(from.key().bytes()) > 0) {
             throw new IllegalArgumentException("The first bound follows the second");
         }
         return new Range(from == null ? low : from, to == null ? high : to);
@@ -36,11 +41,11 @@ record Range(@Nullable Bound low, @Nullable Bound high) {
 
     /** Returns the index of the first key in this range. */
     int start(PersistentMap<Key, ?> keys) {
-        return low == null ? 0 : keys.countBelow(low.key(), !low.inclusive());
+        return low == null ? 0 : EquivalentKeys.countBelow(keys, low.key(), !low.inclusive());
     }
 
     /** Returns the index after the last key in this range. It is below the start if equal bounds exclude a key. */
     int end(PersistentMap<Key, ?> keys) {
-        return high == null ? keys.size() : keys.countBelow(high.key(), high.inclusive());
+        return high == null ? keys.size() : EquivalentKeys.countBelow(keys, high.key(), high.inclusive());
     }
 }

@@ -54,8 +54,11 @@ public final class Views {
     static Object[] componentsOf(List<? extends Entries> maps) {
         Object[] components = new Object[maps.size()];
         for (int map = 0; map < components.length; map++) {
-            MapView view = new MapView(maps.get(map), Range.ALL, false);
-            components[map] = maps.get(map).codec().isSet() ? new KeySetView(view) : view;
+            Entries entries = maps.get(map);
+            MapView view = entries.codec().isSorted()
+                    ? new SortedMapView(entries, Range.ALL, false)
+                    : new MapView(entries, Range.ALL, false);
+            components[map] = entries.codec().isSet() ? view.keySet() : view;
         }
         return components;
     }

@@ -4,6 +4,7 @@ import io.zab.PayloadTooLargeException;
 import io.zab.codec.MapCodec;
 import io.zab.record.state.PatchFormat;
 import io.zab.record.state.Step;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the size of one function's writes as they are encoded, and finds the version that they need. */
@@ -22,7 +23,9 @@ final class WriteLimits {
     /** A value that was stored under a higher limit may still be read. */
     byte[] encode(MapCodec codec, Object value, byte @Nullable [] stored) {
         byte[] encoded = codec.encodeValue(value, Math.max(bytesMax, stored == null ? 0 : stored.length));
-        return stored != null && codec.isOnlyReordered(stored, encoded) ? stored : encoded;
+        return stored != null && !Arrays.equals(stored, encoded) && Arrays.equals(codec.reconstruct(stored), encoded)
+                ? stored
+                : encoded;
     }
 
     /** @param value null for a removal */
@@ -35,8 +38,8 @@ final class WriteLimits {
         if (value != null && encoded != null) {
             codec.requireReadable(encoded);
             if (checksVersions) {
-                version = Math.max(
-                        version, codec.since(codec.decodeKey(write.key().bytes()), value));
+                version =
+                        Math.max(version, Math.max(codec.sinceOfKey(write.key().bytes()), codec.sinceOfValue(value)));
             }
         }
     }
