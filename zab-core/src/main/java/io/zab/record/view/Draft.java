@@ -1,5 +1,6 @@
 package io.zab.record.view;
 
+import io.zab.codec.Loans;
 import io.zab.codec.MapCodec;
 import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
@@ -7,6 +8,7 @@ import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.Step;
 import io.zab.record.state.Step.Seen;
+import io.zab.record.view.RemovedEntries.Removal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -17,10 +19,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * One map during one run of a function. It notes the reads, keeps the writes, and never changes its source. Each key has one
  * decoded value, so that a change in place is seen again and is stored. The monitor serves a function's parallel streams.
+ *
+ * <p>It keeps the first values that the function reads, which is fastest. Beyond an allowance it only {@linkplain Loans lends} them,
+ * and keeps those that change or can change unnoticed.
  */
 final class Draft implements Entries {
     /** Stands in {@link #keys} for a value that only its slot has. */
     private static final Cell IN_SLOT = new Cell(0, new byte[0]);
+
+    private static final int ALLOWANCE_BYTES = 4 << 20;
+    private static final int SLOT_BYTES = 200;
+
+    /** A decoded value takes roughly this many times its stored bytes. */
+    private static final int EXPANSION = 8;
+
+    /** Further reads are noted as a scan. So many would also become one in a command of the default size. */
+    private static final int SLOTS_MAX_FOR_READS = 1 << 16;
 
     /** A key that the function has used. */
     private static final class Slot {
@@ -29,7 +43,7 @@ final class Draft implements Entries {
         /** The value that a write would replace. */
         byte @Nullable [] stored;
 
-        /** Null if the key is absent, or its stored value has not been decoded. */
+        /** Null if the key is absent, or its stored value is not kept. */
         @Nullable
         Object value;
 
@@ -46,18 +60,26 @@ final class Draft implements Entries {
     private final int map;
     private final MapCodec codec;
     private final Source source;
+    private final RunLimits runLimits;
     private final Map<Key, Slot> slots = new LinkedHashMap<>();
 
     /** The present keys, once the function has needed them all. */
     private @Nullable PersistentMap<Key, Cell> keys;
 
+    private @Nullable Loans<Key> loans;
+
+    /** Null until the function iterates over entries. */
+    private @Nullable RemovedEntries removed;
+
+    private long allowance = ALLOWANCE_BYTES;
     private boolean scanned;
     private boolean cleared;
     private boolean closed;
     private volatile boolean revoked;
     private int modifications;
 
-    Draft(int map, MapCodec codec, Source source) {
+    Draft(int map, MapCodec codec, Source source, RunLimits runLimits) {
+        this.runLimits = runLimits;
         this.map = map;
         this.codec = codec;
         this.source = source;
@@ -87,25 +109,91 @@ final class Draft implements Entries {
         requireOpen();
         Slot slot = slots.get(key);
         if (slot == null) {
-            byte[] stored = cleared ? null : source.find(map, key);
+            if (allowance < 0) {
+                runLimits.keep(codec, SLOT_BYTES);
+            }
+            allowance -= SLOT_BYTES;
+            byte[] stored = storedOf(key);
             slot = new Slot(cleared ? Seen.NOTHING : stored == null ? Seen.ABSENT : Seen.PRESENT, stored);
             slots.put(key, slot);
         }
         return slot;
     }
 
+    /** Like {@link #slotOf}, but beyond the allowance it adds no slot for a read that a scan covers. */
+    private @Nullable Slot slotToRead(Key key) {
+        if (allowance >= 0) {
+            return slotOf(key);
+        }
+        requireOpen();
+        scanned |= !cleared && slots.size() >= SLOTS_MAX_FOR_READS;
+        return scanned || cleared ? slots.get(key) : slotOf(key);
+    }
+
+    private byte @Nullable [] storedOf(Key key) {
+        return cleared ? null : source.find(map, key);
+    }
+
     @Override
     public synchronized boolean contains(Key key) {
-        return slotOf(key).present;
+        Slot slot = slotToRead(key);
+        return slot != null ? slot.present : storedOf(key) != null;
     }
 
     @Override
     public synchronized @Nullable Object get(Key key) {
-        Slot slot = slotOf(key);
-        if (slot.present && slot.value == null && slot.stored != null) {
-            slot.value = codec.decodeValue(slot.stored, true);
+        Slot slot = slotToRead(key);
+        if (slot != null && (slot.value != null || !slot.present)) {
+            return slot.value;
         }
+        byte[] stored = slot != null ? slot.stored : storedOf(key);
+        if (stored == null) {
+            return null;
+        } else if (slot == null || allowance < 0) {
+            return lend(key, stored);
+        }
+        allowance -= (long) EXPANSION * stored.length;
+        slot.value = codec.decodeValue(stored, true);
         return slot.value;
+    }
+
+    private Object lend(Key key, byte[] stored) {
+        if (loans == null) {
+            loans = new Loans<>(codec, this::keep);
+        }
+        Loans<Key>.Loan loan = loans.lend(key, stored);
+        if (!loan.isTracked()) {
+            keep(loan);
+        }
+        return loan.value();
+    }
+
+    /** Does nothing if the value's key has been replaced or removed, or the function has returned. */
+    private synchronized void keep(Loans<Key>.Loan loan) {
+        if (loans instanceof Loans<Key> open && open.isCurrent(loan)) {
+            runLimits.keep(codec, loan.heapBytes());
+            slotOf(loan.key()).value = loan.value();
+            open.end(loan.key());
+        }
+    }
+
+    private void endLoan(Key key) {
+        if (loans != null) {
+            loans.end(key);
+        }
+    }
+
+    private void endLoans() {
+        if (loans != null) {
+            loans.close();
+            loans = null;
+        }
+    }
+
+    @Override
+    public synchronized PersistentMap<Key, Cell> appliedKeys() {
+        requireOpen();
+        return source.appliedEntries(map);
     }
 
     @Override
@@ -133,20 +221,55 @@ final class Draft implements Entries {
     @Override
     public synchronized Object valueOf(PersistentMap.Node<Key, Cell> entry) {
         requireOpen();
+        boolean mutable = codec.hasMutableValues();
+        if (((mutable && allowance >= 0) || slots.containsKey(entry.key()))
+                && get(entry.key()) instanceof Object value) {
+            return value;
+        }
         // A scan of immutable values keeps none of them.
-        Object kept = codec.hasMutableValues() || slots.containsKey(entry.key()) ? get(entry.key()) : null;
-        return kept != null ? kept : codec.decodeValue(entry.value().value(), true);
+        byte[] stored = entry.value().value();
+        return mutable ? lend(entry.key(), stored) : codec.decodeValue(stored, true);
     }
 
     @Override
-    public synchronized Object refresh(Key key, Object earlier) {
-        Slot slot = slots.get(key);
-        return slot == null || slot.value == null ? earlier : slot.value;
+    public synchronized int beginEntries() {
+        if (removed == null) {
+            removed = new RemovedEntries();
+        }
+        removed.onIterator(modifications);
+        return modifications;
+    }
+
+    private @Nullable Removal removalOf(Key key, int since) {
+        return removed == null || since == modifications ? null : removed.find(key, since);
     }
 
     @Override
+    public synchronized Object refresh(Key key, int since, Object earlier) {
+        Object latest = removalOf(key, since) instanceof Removal removal
+                ? removal.value
+                : slots.get(key) instanceof Slot slot ? slot.value : null;
+        return latest == null ? earlier : latest;
+    }
+
+    @Override
+    public synchronized void setValue(Key key, int since, Object value) {
+        requireOpen();
+        if (removalOf(key, since) instanceof Removal removal) {
+            removal.value = value;
+        } else {
+            put(key, value);
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
     public synchronized boolean put(Key key, Object value) {
         Slot slot = slotOf(key);
+        if (codec.hasMutableValues() && value != slot.value) {
+            runLimits.notePut(codec, value);
+        }
+        endLoan(key);
         slot.value = value;
         slot.put = true;
         if (slot.present) {
@@ -164,11 +287,19 @@ final class Draft implements Entries {
         if (!slot.present) {
             return false;
         }
-        slot.present = false;
-        slot.value = null;
         modifications++;
+        endLoan(key);
+        vacate(key, slot);
         keys = keys == null ? null : keys.remove(key);
         return true;
+    }
+
+    private void vacate(Key key, Slot slot) {
+        if (removed != null && slot.present) {
+            removed.onRemoved(key, slot.value, modifications);
+        }
+        slot.present = false;
+        slot.value = null;
     }
 
     @Override
@@ -180,13 +311,16 @@ final class Draft implements Entries {
         } else {
             cleared = true;
         }
-        for (Slot slot : slots.values()) {
-            slot.stored = null;
-            slot.value = null;
-            slot.present = false;
-        }
-        keys = PersistentMap.empty();
         modifications++;
+        endLoans();
+        if (removed != null) {
+            removed.onCleared(modifications);
+        }
+        slots.forEach((key, slot) -> {
+            slot.stored = null;
+            vacate(key, slot);
+        });
+        keys = PersistentMap.empty();
     }
 
     @Override
@@ -198,6 +332,7 @@ final class Draft implements Entries {
     /** Ends the function's use, and returns whether it has used this map. */
     synchronized boolean close() {
         closed = true;
+        endLoans();
         keys = null;
         return scanned || cleared || !slots.isEmpty();
     }
@@ -215,15 +350,15 @@ final class Draft implements Entries {
         slots.forEach((key, slot) -> {
             Object value = slot.value;
             byte[] bytes = slot.present ? slot.stored : null;
-            if (value != null && (slot.put || codec.hasMutableValues())) {
+            if (value != null && slot.put) {
                 bytes = limits.encode(codec, value, slot.stored);
+            } else if (value != null && bytes != null && codec.hasMutableValues()) {
+                bytes = limits.encodeIfChanged(codec, value, bytes);
             }
             if (Arrays.equals(bytes, slot.stored)) {
                 addRead(key, slot, steps);
             } else {
-                Step write = new Step(key, slot.seen, true, bytes);
-                limits.admit(codec, write, value);
-                steps.add(write);
+                steps.add(limits.admit(codec, new Step(key, slot.seen, true, bytes), value));
             }
         });
         return new Part(map, scanned, cleared, steps);

@@ -21,13 +21,17 @@ sealed interface Entries permits Draft, Frozen {
     /** Returns the value of an entry of a {@link #scan} whose key is still present. */
     Object valueOf(PersistentMap.Node<Key, Cell> entry);
 
-    /** Returns the value that was put for a key since {@code earlier} was read, or else that value. It never throws. */
-    Object refresh(Key key, Object earlier);
+    /** Returns the keys of an applied state, without the later writes. It notes no read, so check each with {@link #contains}. */
+    PersistentMap<Key, Cell> appliedKeys();
 
-    /** Returns keys that are, or recently were, present. Check each with {@link #contains}. */
-    default PersistentMap<Key, Cell> appliedKeys() {
-        return scan();
-    }
+    /** Announces an iterator whose entries the function may keep. Returns the {@code since} of those entries. */
+    int beginEntries();
+
+    /** Returns the latest value that was put into an entry, or else {@code earlier}. It never throws. */
+    Object refresh(Key key, int since, Object earlier);
+
+    /** Puts a value into an entry. The map does not change if that entry has been removed. */
+    void setValue(Key key, int since, Object value);
 
     /** Throws if the map is read-only. */
     default void requireWritable() {}

@@ -18,8 +18,9 @@ final class EntrySetView extends AbstractSet<Map.Entry<Object, Object>> {
 
     @Override
     public Iterator<Map.Entry<Object, Object>> iterator() {
+        int since = map.entries().beginEntries();
         return map.cursor(node ->
-                new LiveEntry(node.key(), map.decode(node), map.entries().valueOf(node)));
+                new LiveEntry(since, node.key(), map.decode(node), map.entries().valueOf(node)));
     }
 
     @Override
@@ -49,13 +50,15 @@ final class EntrySetView extends AbstractSet<Map.Entry<Object, Object>> {
         map.clear();
     }
 
-    /** Writes through to the map. It can still be read after the function, whose scan has covered it. */
+    /** Writes through to the map until its key is removed. It can still be read after the function, whose scan has covered it. */
     private final class LiveEntry implements Map.Entry<Object, Object> {
+        private final int since;
         private final Key encoded;
         private final Object key;
-        private Object value;
+        private final Object value;
 
-        LiveEntry(Key encoded, Object key, Object value) {
+        LiveEntry(int since, Key encoded, Object key, Object value) {
+            this.since = since;
             this.encoded = encoded;
             this.key = key;
             this.value = value;
@@ -68,17 +71,14 @@ final class EntrySetView extends AbstractSet<Map.Entry<Object, Object>> {
 
         @Override
         public Object getValue() {
-            return map.entries().refresh(encoded, value);
+            return map.entries().refresh(encoded, since, value);
         }
 
         @Override
         public Object setValue(Object next) {
             Object old = getValue();
-            if (map.entries().contains(encoded)) {
-                map.requireValue(next);
-                map.entries().put(encoded, next);
-            }
-            value = next;
+            map.requireValue(next);
+            map.entries().setValue(encoded, since, next);
             return old;
         }
 

@@ -36,8 +36,23 @@ record Frozen(int map, MapCodec codec, PersistentMap<Key, Cell> entries, ReadObs
     }
 
     @Override
-    public Object refresh(Key key, Object earlier) {
+    public PersistentMap<Key, Cell> appliedKeys() {
+        return entries;
+    }
+
+    @Override
+    public int beginEntries() {
+        return 0;
+    }
+
+    @Override
+    public Object refresh(Key key, int since, Object earlier) {
         return earlier;
+    }
+
+    @Override
+    public void setValue(Key key, int since, Object value) {
+        throw readOnly();
     }
 
     @Override

@@ -11,4 +11,9 @@ public interface Source {
 
     /** Returns a whole map, which can cost more than finding a few keys. The revisions of its cells have no meaning. */
     PersistentMap<Key, Cell> entries(int map);
+
+    /** Returns a whole map without the writes that are not applied yet, if that costs less. */
+    default PersistentMap<Key, Cell> appliedEntries(int map) {
+        return entries(map);
+    }
 }

@@ -1,6 +1,7 @@
 package io.zab.record.view;
 
 import io.zab.PayloadTooLargeException;
+import io.zab.codec.Loans;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Part;
 import java.util.ArrayList;
@@ -14,15 +15,26 @@ public final class Workspace<S> {
     public record Effects(List<Part> parts, int version) {}
 
     private final RecordSchema<S> schema;
+    private final RunLimits runLimits;
     private final List<Draft> all = new ArrayList<>();
 
     /** Those that the function has used. */
     private final List<Draft> drafts = new ArrayList<>();
 
     public Workspace(RecordSchema<S> schema, Source source) {
+        this(schema, source, new FirstPuts());
+    }
+
+    /** @param firstPuts the same for all runs of one update */
+    public Workspace(RecordSchema<S> schema, Source source, FirstPuts firstPuts) {
+        this(schema, source, new RunLimits(firstPuts, Loans.KEPT_BYTES_MAX));
+    }
+
+    Workspace(RecordSchema<S> schema, Source source, RunLimits runLimits) {
+        this.runLimits = runLimits;
         this.schema = schema;
         for (int map = 0; map < schema.maps().size(); map++) {
-            all.add(new Draft(map, schema.maps().get(map), source));
+            all.add(new Draft(map, schema.maps().get(map), source, runLimits));
         }
     }
 
@@ -56,7 +68,8 @@ public final class Workspace<S> {
      * @throws RuntimeException if a value cannot be stored
      */
     public Effects effects(int bytesMax, int activeVersion) {
-        WriteLimits limits = new WriteLimits(bytesMax, activeVersion < schema.version());
+        runLimits.requireMet();
+        WriteLimits limits = new WriteLimits(bytesMax, activeVersion, schema.version());
         List<Part> parts = new ArrayList<>(drafts.size());
         for (Draft draft : drafts) {
             parts.add(draft.effects(limits));

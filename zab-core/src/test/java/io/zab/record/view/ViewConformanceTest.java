@@ -126,7 +126,7 @@ class ViewConformanceTest {
 
     private static <T> T draft(int map, List<Map.Entry<String, String>> entries) {
         PersistentMap<Key, Cell> tree = stored(map, entries);
-        return viewOf(new Draft(map, CODECS.get(map), new Source() {
+        Source source = new Source() {
             @Override
             public byte[] find(int ignored, Key key) {
                 return tree.get(key) instanceof Cell cell ? cell.value() : null;
@@ -136,7 +136,8 @@ class ViewConformanceTest {
             public PersistentMap<Key, Cell> entries(int ignored) {
                 return tree;
             }
-        }));
+        };
+        return viewOf(new Draft(map, CODECS.get(map), source, new RunLimits(new FirstPuts(), Long.MAX_VALUE)));
     }
 
     private static <T> T frozen(int map, List<Map.Entry<String, String>> entries) {

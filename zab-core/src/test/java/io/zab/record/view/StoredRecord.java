@@ -1,0 +1,87 @@
+package io.zab.record.view;
+
+import io.zab.codec.RecordSchema;
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.Key;
+import io.zab.record.state.Part;
+import io.zab.record.state.Step;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** The stored bytes of a record, with its updates and reads, but without a node. */
+final class StoredRecord<S> implements Source {
+    private final RecordSchema<S> schema;
+    private final List<PersistentMap<Key, Cell>> maps;
+
+    int activeVersion = Integer.MAX_VALUE;
+    int bytesMax = 1 << 20;
+    long keptBytesMax = Long.MAX_VALUE;
+
+    StoredRecord(Class<S> type) {
+        this.schema = RecordSchema.of(type);
+        this.maps = new ArrayList<>(Collections.nCopies(schema.maps().size(), PersistentMap.empty()));
+    }
+
+    /** Returns a copy of the bytes, as another release sees them. */
+    <T> StoredRecord<T> as(Class<T> type) {
+        StoredRecord<T> other = new StoredRecord<>(type);
+        Collections.copy(other.maps, maps);
+        return other;
+    }
+
+    /** Runs a function and stores its writes. */
+    Workspace.Effects update(Consumer<S> function) {
+        Workspace.Effects effects = run(new FirstPuts(), function);
+        effects.parts().forEach(this::apply);
+        return effects;
+    }
+
+    /** Runs a function, and stores nothing. */
+    Workspace.Effects run(FirstPuts firstPuts, Consumer<S> function) {
+        Workspace<S> workspace = new Workspace<>(schema, this, new RunLimits(firstPuts, keptBytesMax));
+        var _ = workspace.run(all -> {
+            function.accept(all);
+            return null;
+        });
+        return workspace.effects(bytesMax, activeVersion);
+    }
+
+    private void apply(Part part) {
+        PersistentMap<Key, Cell> entries = part.cleared() ? PersistentMap.empty() : maps.get(part.map());
+        for (Step step : part.steps()) {
+            if (step.writes()) {
+                entries = step.value() == null
+                        ? entries.remove(step.key())
+                        : entries.put(step.key(), new Cell(1, step.value()));
+            }
+        }
+        maps.set(part.map(), entries);
+    }
+
+    static long writesOf(Workspace.Effects effects) {
+        return effects.parts().stream()
+                .flatMap(part -> part.steps().stream())
+                .filter(Step::writes)
+                .count();
+    }
+
+    S read() {
+        return schema.create(Views.componentsOf(IntStream.range(0, maps.size())
+                .mapToObj(map -> new Frozen(map, schema.maps().get(map), maps.get(map), ReadObserver.NONE))
+                .toList()));
+    }
+
+    @Override
+    public byte[] find(int map, Key key) {
+        return maps.get(map).get(key) instanceof Cell cell ? cell.value() : null;
+    }
+
+    @Override
+    public PersistentMap<Key, Cell> entries(int map) {
+        return maps.get(map);
+    }
+}
