@@ -110,17 +110,13 @@ final class Database implements AutoCloseable {
         return setup;
     }
 
-    /** Opens a connection that keeps seeing the last commit. */
-    static Database view(Path file, Setup functions) throws SQLException {
-        Database view = readOnly(file).with(functions);
-        try {
-            view.beginRead();
-            return view;
-        } catch (SQLException e) {
-            try (view) {
-                throw e;
-            }
-        }
+    /** Ends any transaction, and drops what the last user has left. */
+    void reset() throws SQLException {
+        cancelled = () -> false;
+        closer = null;
+        statements.setSuspended(true);
+        statements.setSuspended(false);
+        execute("SAVEPOINT zab_local_reset; ROLLBACK"); // A rollback fails without a transaction.
     }
 
     void beginRead() throws SQLException {

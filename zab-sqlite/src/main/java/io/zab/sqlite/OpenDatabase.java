@@ -1,24 +1,32 @@
 package io.zab.sqlite;
 
+import io.zab.DatabaseFiles;
+import io.zab.Snapshot;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to the database in one folder. */
-record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal, PageFlusher flusher) {
+record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal, PageFlusher flusher, OpenFiles files, Connector views) {
     private static final int CACHE_KIB = 16 << 10;
+
+    private static final int SPARE_READERS = 2;
+
+    /** A backup needs two, beside a scan or a flush. */
+    private static final int SPARE_VIEWS = 3;
 
     static OpenDatabase in(Path folder, Migrations migrations, Database.Setup functions, Fsync fsync)
             throws IOException, SQLException {
         Path file = folder.resolve(Database.FILE);
         boolean isNew;
-        try (Stream<Path> files = Files.list(folder)) {
-            isNew = files.findAny().isEmpty();
+        try (Stream<Path> entries = Files.list(folder)) {
+            isNew = entries.findAny().isEmpty();
         }
         // SQLite would delete the WAL of an empty file.
         if (!isNew && (!Files.exists(file) || Files.size(file) == 0)) {
@@ -38,8 +46,20 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
             WriteAheadLog wal = new WriteAheadLog(db, folder, fsync);
             writer.beforeWrite = wal::beforeWrite;
             writer.beforeCommand = wal::requireReadable;
-            return new OpenDatabase(
-                    folder, writer, new Readers(file, functions, wal), wal, new PageFlusher(file, writer, wal, fsync));
+            writer.lastCommit.onOverwritten = wal::onFailedSync;
+            OpenFiles files = new OpenFiles(file, wal::commits);
+            Connector queries = new Connector(files, functions, SPARE_READERS);
+            Connector views = new Connector(files, functions, SPARE_VIEWS);
+            try {
+                queries.openSpares();
+                views.openSpares();
+            } catch (SQLException e) {
+                try (wal; files; views; queries) {
+                    throw e;
+                }
+            }
+            Readers readers = new Readers(queries, writer.lastCommit, wal);
+            return new OpenDatabase(folder, writer, readers, wal, new PageFlusher(file, views, writer, wal, fsync), files, views);
         } catch (Throwable t) {
             try (db) {
                 throw t;
@@ -49,6 +69,26 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
 
     Database view() throws SQLException {
         return flusher.openView();
+    }
+
+    /** Copies to the temporary folder if the data directory is gone. Creating that again would hide its loss. */
+    Snapshot snapshot(Fsync fsync) {
+        boolean onDataDisk = Files.isDirectory(folder.toAbsolutePath().resolveSibling(""));
+        Path place = onDataDisk ? folder : Path.of(System.getProperty("java.io.tmpdir"), "zab-sqlite");
+        return DatabaseFiles.snapshot(place, target -> {
+            Database view = view();
+            return wanted -> {
+                try (view) {
+                    if (wanted) {
+                        Files.createDirectory(target);
+                        if (!onDataDisk && target.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                            Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwx------"));
+                        }
+                        SteppedCopy.write(view, target.resolve(Database.FILE), fsync);
+                    }
+                }
+            };
+        });
     }
 
     void commit(byte[] bookmark) throws IOException, SQLException {
@@ -110,7 +150,9 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
         flusher.stop();
         try (flusher;
                 writer;
-                wal) {
+                wal;
+                files;
+                views) {
             readers.close();
         }
     }

@@ -43,6 +43,7 @@ final class PageFlusher implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Path file;
+    private final Connector views;
     private final Writer writer;
     private final WriteAheadLog wal;
     private final QueryAdmission admission;
@@ -68,8 +69,9 @@ final class PageFlusher implements AutoCloseable {
     /** Closing any descriptor of the database drops SQLite's POSIX locks, so this one stays open for longer than all connections. */
     private @Nullable AsynchronousFileChannel pages;
 
-    PageFlusher(Path file, Writer writer, WriteAheadLog wal, Fsync fsync) {
+    PageFlusher(Path file, Connector views, Writer writer, WriteAheadLog wal, Fsync fsync) {
         this.file = file;
+        this.views = views;
         this.writer = writer;
         this.wal = wal;
         admission = wal.admission;
@@ -84,7 +86,7 @@ final class PageFlusher implements AutoCloseable {
         if (!late) {
             lateViews.set(0);
         }
-        Database view = Database.view(file, writer.db.setup());
+        Database view = views.openView(writer.lastCommit);
         admission.countCopies(1);
         view.closer = () -> {
             view.closer = () -> {};
@@ -106,7 +108,7 @@ final class PageFlusher implements AutoCloseable {
     void afterCommit() {
         if (System.nanoTime() - retryAt >= 0 && admission.needsFlush()) {
             try {
-                Database view = Database.view(file, writer.db.setup());
+                Database view = views.openView(writer.lastCommit);
                 long queries = admission.beginFlushForQueries();
                 admission.countCopies(1);
                 start(view, queries);
@@ -220,7 +222,7 @@ final class PageFlusher implements AutoCloseable {
 
     private void release(Database view) throws SQLException {
         try {
-            view.connection.close();
+            views.release(view);
         } finally {
             admission.countCopies(-1);
         }

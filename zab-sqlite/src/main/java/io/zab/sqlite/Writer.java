@@ -29,6 +29,7 @@ final class Writer implements AutoCloseable {
     private record Applied(Transaction transaction, int script, Rules rules, Work<?> work) {}
 
     final Database db;
+    final LastCommit lastCommit = new LastCommit();
     Runnable beforeWrite = () -> {};
 
     /** Its failure stops the node, and does not reject the command. */
@@ -62,6 +63,7 @@ final class Writer implements AutoCloseable {
         db.reloadSchema(); // It was parsed with the built-in functions.
         schema = Schema.of(db);
         checksum = db.number("SELECT checksum FROM zab_state");
+        lastCommit.endCommit((byte[]) db.value("SELECT bookmark FROM zab_state"));
         db.connection.addUpdateListener((_, database, table, rowid) -> {
             if (running != null && database.equals("main")) {
                 running.onRow(table, rowid);
@@ -179,6 +181,7 @@ final class Writer implements AutoCloseable {
             beforeWrite.run();
             db.update("BEGIN IMMEDIATE");
             inTransaction = true;
+            lastCommit.requireIn(db, false);
         }
         // This sets last_insert_rowid() to 0, also for the driver's generated keys.
         db.update("REPLACE INTO zab_local_reset VALUES (0)");
@@ -299,10 +302,15 @@ final class Writer implements AutoCloseable {
         if (!inTransaction && uncommittedBytes > 0) {
             throw new SQLException("SQLite has rolled back the commands since the last commit");
         }
+        if (!inTransaction) {
+            lastCommit.requireIn(db, false);
+        }
+        lastCommit.beginCommit();
         db.update("UPDATE zab_state SET bookmark = ?, checksum = ?", bookmark, checksum);
         if (inTransaction) {
             db.update("COMMIT");
         }
+        lastCommit.endCommit(bookmark.clone());
         inTransaction = false;
         uncommitted.clear();
         uncommittedBytes = 0;

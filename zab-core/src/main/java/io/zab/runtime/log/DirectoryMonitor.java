@@ -31,11 +31,12 @@ final class DirectoryMonitor {
     /**
      * Runs the checks. Lost files do not stop the node, because its heap may be the last copy of the data.
      *
+     * @param databaseLoss a clause that says what the database has lost, or null
      * @return what is lost and what to do, or null
      * @throws IOException if another process has opened the directory
      */
     @Nullable
-    String check() throws IOException {
+    String check(@Nullable String databaseLoss) throws IOException {
         try {
             store.renewLock();
         } catch (DataDirectoryException e) {
@@ -47,7 +48,7 @@ final class DirectoryMonitor {
             log.warnRateLimited("directory-lock", "cannot renew the lock on the data directory: " + e);
         }
         try {
-            loss = describeLoss();
+            loss = describeLoss(databaseLoss);
             if (loss != null) {
                 log.warnRateLimited(
                         "directory-gone", loss + ". Exclude the directory from clean-up and log rotation jobs");
@@ -59,17 +60,24 @@ final class DirectoryMonitor {
         return loss;
     }
 
-    private @Nullable String describeLoss() throws IOException {
-        String what = "the data directory was deleted";
-        if (store.exists()) {
-            List<String> lost = store.lostFiles();
-            if (lost.isEmpty()) {
-                return null;
-            }
-            what = "files of the data directory ("
+    private @Nullable String describeLostFiles() throws IOException {
+        if (!store.exists()) {
+            return "the data directory was deleted";
+        }
+        List<String> lost = store.lostFiles();
+        return lost.isEmpty()
+                ? null
+                : "files of the data directory ("
                     + String.join(", ", lost.subList(0, Math.min(NAMES_MAX, lost.size())))
                     + (lost.size() > NAMES_MAX ? " and " + (lost.size() - NAMES_MAX) + " more" : "")
                     + ") were deleted, truncated or replaced";
+    }
+
+    private @Nullable String describeLoss(@Nullable String databaseLoss) throws IOException {
+        String files = describeLostFiles();
+        String what = files != null ? files : databaseLoss;
+        if (what == null) {
+            return null;
         }
         return what + " while this node was running, so its data will be lost when it stops. "
                 + (isNeededForQuorum.getAsBoolean() ? REMEDY_WITHOUT_QUORUM : REMEDY);
