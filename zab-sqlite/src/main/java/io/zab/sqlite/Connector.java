@@ -76,8 +76,9 @@ final class Connector implements AutoCloseable {
     }
 
     SQLException exhausted() {
-        return new SQLTransientConnectionException("The files of " + files.database
-                + " were deleted or replaced, and the connections that still read them are in use. Try again, or use another node");
+        return new SQLTransientConnectionException(
+                "The files of " + files.database
+                        + " were deleted or replaced, and the connections that still read them are in use. Try again, or use another node");
     }
 
     /** Opens a connection that keeps seeing the last commit. It never waits. */

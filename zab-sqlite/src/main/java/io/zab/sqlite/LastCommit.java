@@ -36,7 +36,8 @@ final class LastCommit {
             db.beginRead();
         }
         if (expected != null
-                && !Long.valueOf(1).equals(db.calculate("SELECT bookmark IS ? FROM zab_state", (Object) expected.bookmark))
+                && !Long.valueOf(1)
+                        .equals(db.calculate("SELECT bookmark IS ? FROM zab_state", (Object) expected.bookmark))
                 && stored == expected) {
             var overwritten = new SQLException(
                     "Another program has overwritten the database's files, which now lack the last commit");

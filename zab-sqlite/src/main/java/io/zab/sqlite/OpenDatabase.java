@@ -13,7 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to the database in one folder. */
-record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal, PageFlusher flusher, OpenFiles files, Connector views) {
+record OpenDatabase(
+        Path folder,
+        Writer writer,
+        Readers readers,
+        WriteAheadLog wal,
+        PageFlusher flusher,
+        OpenFiles files,
+        Connector views) {
     private static final int CACHE_KIB = 16 << 10;
 
     private static final int SPARE_READERS = 2;
@@ -54,12 +61,16 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
                 queries.openSpares();
                 views.openSpares();
             } catch (SQLException e) {
-                try (wal; files; views; queries) {
+                try (wal;
+                        files;
+                        views;
+                        queries) {
                     throw e;
                 }
             }
             Readers readers = new Readers(queries, writer.lastCommit, wal);
-            return new OpenDatabase(folder, writer, readers, wal, new PageFlusher(file, views, writer, wal, fsync), files, views);
+            return new OpenDatabase(
+                    folder, writer, readers, wal, new PageFlusher(file, views, writer, wal, fsync), files, views);
         } catch (Throwable t) {
             try (db) {
                 throw t;
@@ -81,7 +92,10 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
                 try (view) {
                     if (wanted) {
                         Files.createDirectory(target);
-                        if (!onDataDisk && target.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                        if (!onDataDisk
+                                && target.getFileSystem()
+                                        .supportedFileAttributeViews()
+                                        .contains("posix")) {
                             Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwx------"));
                         }
                         SteppedCopy.write(view, target.resolve(Database.FILE), fsync);

@@ -89,7 +89,9 @@ class LostDatabaseTest {
     }
 
     private void insert(Voter voter) throws Exception {
-        voter.mount.propose(new Run("INSERT INTO t VALUES (zeroblob(9000))"), WAIT).get();
+        voter.mount
+                .propose(new Run("INSERT INTO t VALUES (zeroblob(9000))"), WAIT)
+                .get();
         rows++;
     }
 
@@ -253,9 +255,8 @@ class LostDatabaseTest {
 
     @Test
     void leaderWithAReplacedDatabaseGivesWayAndIsNotReady() throws Exception {
-        List<Voter> voters = Stream.of(1, 2, 3)
-                .map(id -> start(id, "1=a:1,2=b:1,3=c:1"))
-                .toList();
+        List<Voter> voters =
+                Stream.of(1, 2, 3).map(id -> start(id, "1=a:1,2=b:1,3=c:1")).toList();
         for (Voter each : voters) {
             each.node.awaitReady(WAIT);
             insert(each);

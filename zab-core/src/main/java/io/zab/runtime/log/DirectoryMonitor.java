@@ -68,9 +68,9 @@ final class DirectoryMonitor {
         return lost.isEmpty()
                 ? null
                 : "files of the data directory ("
-                    + String.join(", ", lost.subList(0, Math.min(NAMES_MAX, lost.size())))
-                    + (lost.size() > NAMES_MAX ? " and " + (lost.size() - NAMES_MAX) + " more" : "")
-                    + ") were deleted, truncated or replaced";
+                        + String.join(", ", lost.subList(0, Math.min(NAMES_MAX, lost.size())))
+                        + (lost.size() > NAMES_MAX ? " and " + (lost.size() - NAMES_MAX) + " more" : "")
+                        + ") were deleted, truncated or replaced";
     }
 
     private @Nullable String describeLoss(@Nullable String databaseLoss) throws IOException {

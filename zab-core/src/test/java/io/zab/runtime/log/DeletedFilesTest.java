@@ -230,7 +230,7 @@ class DeletedFilesTest {
         for (Path segment : segments(id)) {
             moved.put(segment, Files.move(segment, root.resolve("segment-" + moved.size())));
         }
-        await("the loss at node " + id, () -> nodes.get(id - 1).status().diskLow());
+        await("the loss at node " + id, () -> node(id).status().diskLow());
     }
 
     private void putLogsBack() throws IOException {
@@ -320,6 +320,36 @@ class DeletedFilesTest {
     }
 
     @Test
+    void voterWithLostFilesIsNotReadyOnlyWhileTheOthersAreAnIntactQuorum() throws Exception {
+        ZabNode observer = startWithLeader2AndLoseTheLogOfNode1();
+
+        await("the loss", () -> node(1).health().ready().reason().contains(".log"));
+        assertThat(node(1).health().ready().ok()).isFalse();
+        assertThat(node(1).health().live().ok()).isTrue();
+        assertThat(node(1).read(() -> "read").get(20, TimeUnit.SECONDS)).isEqualTo("read");
+        awaitReadiness(node(2), node(3), observer);
+
+        node(3).close();
+        awaitReadiness(node(1), node(2), observer);
+
+        join(3, UnaryOperator.identity());
+        await("an intact quorum", () -> node(1).health().ready().reason().contains(".log"));
+
+        moveLogAway(3);
+        awaitReadiness(node(1), node(2), node(3), observer);
+
+        putLogsBack();
+        await("a write", () -> refusal(node(1)) == null);
+        awaitReadiness(node(1));
+    }
+
+    private static void awaitReadiness(ZabNode... all) throws Exception {
+        await(
+                "readiness",
+                () -> Stream.of(all).allMatch(node -> node.health().ready().ok()));
+    }
+
+    @Test
     void stoppedVoterWithLostFilesFailsNoWrite() throws Exception {
         ZabNode observer = startWithLeader2AndLoseTheLogOfNode1();
 
@@ -352,6 +382,7 @@ class DeletedFilesTest {
         moveLogAway(1);
 
         assertThat(node.health().safeToRestart().reason()).contains("write a backup before you stop it");
+        awaitReadiness(node);
     }
 
     @Test

@@ -34,6 +34,11 @@ public sealed interface KvCommand {
         };
     }
 
+    /** Returns whether these are the bytes of a {@link Delete}. */
+    static boolean isDelete(byte[] command) {
+        return command.length > 0 && command[0] == 'D';
+    }
+
     private static ByteBuffer header(char kind, String key, Condition condition, int more) {
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         long expected = condition instanceof Condition.ChangedAt changed

@@ -6,6 +6,7 @@ import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.runtime.mount.ServerStore;
+import io.zab.runtime.request.Footprint;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,11 @@ public final class KvStore implements StateMachine, ServerStore, SizedState {
             }
             return state;
         }
+    }
+
+    @Override
+    public Footprint footprintOf(byte[] command) {
+        return KvCommand.isDelete(command) ? Footprint.DELETION : Footprint.GROWTH;
     }
 
     /** Returns the heap that the entries take at most. Any thread. */

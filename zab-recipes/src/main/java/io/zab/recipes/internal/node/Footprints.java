@@ -23,13 +23,16 @@ import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.runtime.request.Footprint;
 
-/** Decides which commands pass a low disk. A client's command is treated like the node's own. */
+/** Decides which commands pass a low disk. */
 final class Footprints {
     private Footprints() {}
 
     static Footprint of(byte[] record) {
         return switch (Records.decode(record)) {
-            case ClientCommand.Forward forward -> of(forward.record());
+            case ClientCommand.Forward forward -> {
+                Footprint own = of(forward.record());
+                yield own == Footprint.GROWTH ? Footprint.CLIENT_GROWTH : own;
+            }
 
             case QueueCommand.Ack _,
                     QueueCommand.Nack _,
