@@ -191,6 +191,16 @@ class LostDatabaseTest {
     }
 
     @Test
+    void nodeQueriesNoCopyOfItsDatabase() throws Exception {
+        Voter voter = startAlone();
+        damage(voter, "replace", "*");
+
+        insert(voter);
+
+        assertThat(voter.count().get()).isEqualTo("2");
+    }
+
+    @Test
     void equalCopiesAreNoLossUntilTheyLackACommit() throws Exception {
         Voter voter = startAlone();
         insert(voter);
