@@ -97,6 +97,8 @@ public final class NodeHealth {
      * MountListener#outOfServiceReason() out of service}, or if an edited peer list contradicts the
      * voters.
      *
+     * <p>A voter that has lost files is not ready while the other voters are an intact quorum.
+     *
      * <p>Only a new cluster waits for its mounts. With three or more voters, this check, {@link #safeToRestart} and
      * {@link ZabNode#awaitReady} wait for their first activation, so that a ready cluster can lose a node. If a voter
      * lacks a mount or has an older version of it, they stop waiting after three follower timeouts, but at least 3 s

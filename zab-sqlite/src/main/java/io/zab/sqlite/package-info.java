@@ -11,7 +11,7 @@
  *   <li>Reads: {@code Readers} lends a {@code Reader} to each query, and to the {@code SourceConnection}s of a {@code ReadSource}.
  *       {@code QueryAdmission} delays them while the WAL is large.
  *   <li>Files: {@code WriteAheadLog} syncs and bounds the WAL, {@code Contents} writes the rows for a comparison, and {@code ExistingFile}
- *       moves a file in.
+ *       moves a file in. {@code OpenFiles}, {@code Connector} and {@code LastCommit} deal with files that another program has changed.
  * </ul>
  */
 @NullMarked
