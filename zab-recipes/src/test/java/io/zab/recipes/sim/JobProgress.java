@@ -4,7 +4,9 @@ import io.zab.Codec;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +23,7 @@ final class JobProgress {
     private final long periodMillis;
     private final int catchUp;
     private final Map<Long, Owed> owedByToken = new TreeMap<>();
+    private final Set<Long> givenBackTokens = new HashSet<>();
     private JobRow before;
 
     JobProgress(RecipeRun run, long periodMillis, int catchUp) {
@@ -40,6 +43,8 @@ final class JobProgress {
                 owedByToken.remove(revoke.token());
             } else if (command instanceof JobCommand.Start start && start.cause() == JobCommand.Cause.SCHEDULE) {
                 checkPassedOver(start, job);
+            } else if (entry.command(LogEntry.UNLAUNCHED_RUNS, UNLAUNCHED) instanceof UnlaunchedRunCommand.GiveBack) {
+                onGiveBack(job);
             } else if (entry.command(LogEntry.UNLAUNCHED_RUNS, UNLAUNCHED)
                     instanceof UnlaunchedRunCommand.Reclaim reclaim) {
                 run.count(Activity.GIVEN_BACK_JOB_RUNS);
@@ -53,6 +58,13 @@ final class JobProgress {
             onClaim(job.current());
         }
         before = job;
+    }
+
+    /** A run that had already ended with its runner counts as an attempt, so only one that was in progress can be repeated. */
+    private void onGiveBack(JobRow job) {
+        if (before.current().exists() && !job.current().exists()) {
+            givenBackTokens.add(before.current().token());
+        }
     }
 
     private void checkPassedOver(JobCommand.Start start, JobRow job) {
@@ -74,13 +86,7 @@ final class JobProgress {
     }
 
     private void onClaim(JobRow.Run claimed) {
-        // A retry takes the place of the earlier attempts, and of the same attempt if that was given back.
-        if (claimed.attempt() > 1) {
-            owedByToken
-                    .values()
-                    .removeIf(owed ->
-                            owed.run().hasSameOccurrence(claimed) && owed.run().attempt() <= claimed.attempt());
-        }
+        owedByToken.values().removeIf(owed -> replaces(claimed, owed.run(), givenBackTokens.contains(owed.run().token())));
         long nonce = run.reference()
                 .state()
                 .sessions()
@@ -93,6 +99,13 @@ final class JobProgress {
                 owedByToken.put(claimed.token(), new Owed(claimed, node));
             }
         }
+    }
+
+    /** A retry takes the place of the earlier attempts, and of the same attempt only if that was given back. */
+    static boolean replaces(JobRow.Run claimed, JobRow.Run owed, boolean givenBack) {
+        boolean repeats = claimed.attempt() > 1 && owed.attempt() == claimed.attempt();
+        return owed.hasSameOccurrence(claimed)
+                && (owed.attempt() < claimed.attempt() || (repeats && givenBack));
     }
 
     /** Describes a run that was claimed by this zxid and is still owed; null if there is none. */

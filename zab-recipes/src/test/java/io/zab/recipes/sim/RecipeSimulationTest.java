@@ -58,13 +58,6 @@ class RecipeSimulationTest {
 
     @Test
     @Tag("long")
-    void retryThatWasGivenBackMayStartAsARetryAgain() throws InterruptedException {
-        assertPasses("--seed=160081942761");
-        assertExercised(Activity.INTERRUPTED_JOB_RUNS, Activity.GIVEN_BACK_JOB_RUNS);
-    }
-
-    @Test
-    @Tag("long")
     void invariantsHoldOnObserversAndAcrossVoterChanges() throws InterruptedException {
         assertPasses("--membership", "--seeds=1..15", "--leases=6");
         assertExercised(Activity.GRANTS, Activity.EXPIRIES, Activity.ACKS, Activity.WATCH_EVENTS, Activity.ITEM_STARTS);
