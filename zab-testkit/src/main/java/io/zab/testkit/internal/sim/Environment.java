@@ -82,7 +82,7 @@ public interface Environment {
     default void performs(SimProcess process, StoreOp op) {}
 
     /** Records a failover step, with a readable detail. */
-    void step(SimProcess process, FailoverStep.Kind kind, String detail);
+    void step(SimProcess process, FailoverStep.Kind kind, @Nullable PeerId other, long epoch, String detail);
 
     /** Returns the client history, or null if none is recorded. */
     default @Nullable ClientHistory history() {

@@ -102,7 +102,7 @@ final class LastingLinkFault {
             return;
         }
         int first = leader().id();
-        long before = simulation.linkTransfers();
+        long before = simulation.linkTransfers().count();
         simulation.note(0, "FAULT", "lasting " + kind + " " + scope + ", leader " + first, scope.ordinal());
         List<Integer> voters = ids().filter(
                         id -> simulation.model().voterSets().committed().contains(PeerId.of(id)))
@@ -129,7 +129,7 @@ final class LastingLinkFault {
         } else {
             pass(STABLE_SECONDS, until);
         }
-        long transfers = simulation.linkTransfers() - before;
+        long transfers = simulation.linkTransfers().count() - before;
         int most = !scope.mayTransfer ? 0 : follows ? 2 * voters.size() : 2;
         if (transfers > most) {
             throw broken(

@@ -271,6 +271,7 @@ final class Liveness {
      * successor, but not indefinitely.
      */
     private void checkStability(long until) {
+        int earlierTransfers = simulation.linkTransfers().count();
         for (int i = 0; i < CHANGES; i++) {
             StableLeaderCheck changes = new StableLeaderCheck(simulation, healthyQuorum, leader(), healed);
             IdleTrafficCheck quiet = new IdleTrafficCheck(simulation, options, healthyQuorum);
@@ -280,10 +281,11 @@ final class Liveness {
                     return;
                 }
             }
-            // Peers outside the healthy quorum may still have requests in flight.
-            if (!healthyQuorum.isAll() && !runUntilIdle(until)) {
+            // Peers outside the healthy quorum may still have requests in flight, and a transfer may not have ended.
+            if ((!healthyQuorum.isAll() || changes.hasTransferred()) && !runUntilIdle(until)) {
                 return;
             }
+            checkTransferCount(simulation.linkTransfers().count() - earlierTransfers);
             if (changes.check(state) && changes.isUnchanged()) {
                 quiet.check();
                 checkLatency(until);
@@ -292,6 +294,17 @@ final class Liveness {
             }
         }
         throw new Violation("StableLeaderCheck", "L4", "peers outside the healthy quorum keep causing leader changes");
+    }
+
+    private void checkTransferCount(int transfers) {
+        int voters = simulation.model().voterSets().committed().size();
+        if (transfers > 2 * voters) {
+            throw new Violation(
+                    "StableLeaderCheck",
+                    "L13",
+                    "leaders gave way for their links " + transfers + " times, more than twice for each of " + voters
+                            + " voters");
+        }
     }
 
     private void checkLatency(long until) {

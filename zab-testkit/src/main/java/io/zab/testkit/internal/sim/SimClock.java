@@ -11,6 +11,7 @@ final class SimClock {
     private int permille;
     private long since;
     private long reading;
+    private long drift;
 
     /**
      * @param reading the reading at virtual time zero
@@ -27,6 +28,11 @@ final class SimClock {
         return reading + (now - since) * permille / EXACT_RATE;
     }
 
+    /** Returns the sum of all that this clock has gained or lost against virtual time. */
+    long driftAt(long now) {
+        return drift + (now - since) * Math.abs(permille - EXACT_RATE) / EXACT_RATE;
+    }
+
     /** Returns the virtual time that this clock needs to advance by {@code nanos}. */
     long virtualNanosFor(long nanos) {
         return nanos * EXACT_RATE / permille;
@@ -35,6 +41,7 @@ final class SimClock {
     /** Sets the rate, in permille. */
     void setRate(long now, int fast) {
         reading = at(now);
+        drift = driftAt(now);
         since = now;
         permille = fast;
     }
@@ -46,5 +53,6 @@ final class SimClock {
 
     void jump(long nanos) {
         reading += nanos;
+        drift += nanos;
     }
 }

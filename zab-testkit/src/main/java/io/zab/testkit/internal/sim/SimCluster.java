@@ -56,8 +56,7 @@ public final class SimCluster implements Environment {
     private long lastHash;
     private final long[][] messages;
     private @Nullable HealTime healTime;
-    private long transfersOnOpenLinks;
-    private int lastToGiveWayOnOpenLinks;
+    private final LinkTransfers linkTransfers;
     private boolean hasTransferred;
 
     /**
@@ -98,6 +97,7 @@ public final class SimCluster implements Environment {
         this.latencies = Randoms.of(options.timingSeed(), "latencies");
         this.machines = new Machines(this, options, model, latencies);
         this.network = new SimNetwork(this, options);
+        this.linkTransfers = new LinkTransfers(this, options.peers);
         this.load = new Load(this, options, workload);
         this.faults = new Faults(this, options);
         this.operator = options.membership ? new Operator(this, options, faults) : null;
@@ -302,19 +302,8 @@ public final class SimCluster implements Environment {
         return faults.areOn();
     }
 
-    /** Returns how often a leader has given way because of its links (rule L13). */
-    long linkTransfers() {
-        return coverage.count(Mark.HANDED_OVER_FOR_POOR_LINKS);
-    }
-
-    /** Returns how many of those leaders had no link with a fault at that moment. */
-    long transfersOnOpenLinks() {
-        return transfersOnOpenLinks;
-    }
-
-    /** Returns the last leader that gave way although its links were open, or 0. */
-    int lastToGiveWayOnOpenLinks() {
-        return lastToGiveWayOnOpenLinks;
+    LinkTransfers linkTransfers() {
+        return linkTransfers;
     }
 
     /** Whether any leader has handed over, for any reason. */
@@ -452,9 +441,8 @@ public final class SimCluster implements Environment {
     @Override
     public void mark(int peer, Enum<?> mark) {
         coverage.hit(mark);
-        if (mark == Mark.HANDED_OVER_FOR_POOR_LINKS && network.areAllOpen(peer)) {
-            transfersOnOpenLinks++;
-            lastToGiveWayOnOpenLinks = peer;
+        if (mark == Mark.HANDED_OVER_FOR_POOR_LINKS) {
+            linkTransfers.onGivingWay();
         }
         note(peer, "mark", mark, mark.ordinal());
         faults.atMark(peer, mark);
@@ -476,7 +464,8 @@ public final class SimCluster implements Environment {
     }
 
     @Override
-    public void step(SimProcess process, FailoverStep.Kind kind, String detail) {
+    public void step(SimProcess process, FailoverStep.Kind kind, @Nullable PeerId other, long epoch, String detail) {
+        linkTransfers.onStep(process.id(), kind, other, epoch);
         if (kind == FailoverStep.Kind.HANDED_OVER) {
             hasTransferred = true;
         }

@@ -195,7 +195,7 @@ final class SimEffects implements Effects {
         if (kind == FailoverStep.Kind.SYNCHRONISING && other != null) {
             process.synchronises(other);
         }
-        environment.step(process, kind, text);
+        environment.step(process, kind, other, epoch, text);
     }
 
     @Override

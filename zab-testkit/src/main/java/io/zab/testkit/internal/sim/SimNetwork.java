@@ -6,7 +6,6 @@ import io.zab.testkit.internal.model.Sender;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,10 +116,9 @@ final class SimNetwork {
         return !channel(a, b).isFaulty() && !channel(b, a).isFaulty() && !pairs[a][b].flaps;
     }
 
-    /** Whether each link of a peer {@linkplain #isOpen is open}. */
-    boolean areAllOpen(int peer) {
-        return IntStream.rangeClosed(1, options.peers)
-                .allMatch(other -> other == peer || isOpen(Math.min(peer, other), Math.max(peer, other)));
+    /** Whether the link is blocked in a direction, and does not flap. */
+    boolean staysCut(int a, int b) {
+        return (channel(a, b).blocked || channel(b, a).blocked) && !pairs[a][b].flaps;
     }
 
     /** Makes the link go down and up for the rest of the run. */

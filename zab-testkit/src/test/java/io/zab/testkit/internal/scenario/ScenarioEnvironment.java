@@ -260,7 +260,7 @@ final class ScenarioEnvironment implements Environment {
     }
 
     @Override
-    public void step(SimProcess process, FailoverStep.Kind kind, String detail) {
+    public void step(SimProcess process, FailoverStep.Kind kind, @Nullable PeerId other, long epoch, String detail) {
         output.step(process.id(), kind, detail);
     }
 

@@ -43,7 +43,6 @@ class GivingWayRunsTest {
 
         simulation.run(Long.MAX_VALUE);
 
-        assertThat(simulation.linkTransfers()).isEqualTo(2);
-        assertThat(simulation.transfersOnOpenLinks()).isZero();
+        assertThat(simulation.linkTransfers().since(0)).hasSize(2).allMatch(LinkTransfers.Transfer::hasCause);
     }
 }
