@@ -328,6 +328,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/token'
+        - $ref: '#/components/parameters/now'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200': {$ref: '#/components/responses/Release'}
@@ -820,6 +821,19 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
+  /console/release-now:
+    post:
+      operationId: consoleReleaseNow
+      summary: Force the release of a hold, and free its lock even if an HTTP client may still rely on it.
+      tags: [console]
+      x-right: admin
+      parameters:
+        - $ref: '#/components/parameters/target'
+        - $ref: '#/components/parameters/seen'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200': {$ref: '#/components/responses/Name'}
+        default: {$ref: '#/components/responses/Failure'}
   /console/redrive:
     post:
       operationId: consoleRedrive
@@ -1155,6 +1169,11 @@ components:
       in: query
       description: Accepts a source that is out of service or in the minority.
       schema: {type: boolean}
+    now:
+      name: now
+      in: query
+      description: Frees the lock at once. An HTTP client that still runs may then work beside the next holder.
+      schema: {type: boolean}
     ttl:
       name: ttl
       in: query
@@ -1396,7 +1415,7 @@ components:
     LingerMillis:
       type: integer
       format: int64
-      description: After the release of a hold, how long its lock stays taken for an HTTP client. A second release frees it.
+      description: After the release of a hold, about how long its lock stays taken for an HTTP client, counted from the hold's end.
     Jobs:
       type: object
       properties:

@@ -88,9 +88,10 @@ class ClientUpgradeTest extends ProcessUpgrade {
         assertNoTurnsOverlapped();
     }
 
-    /** Only version 9 of the recipes lets such a hold linger. */
-    private void awaitForcedHoldLingers(boolean expected) throws Exception {
+    /** A second forced release by the previous release frees the lock, until version 10 of the recipes is active. */
+    private void awaitForcedHoldLingers(boolean upgraded) throws Exception {
         for (String client : clients.keySet()) {
+            boolean expected = upgraded || client.equals("new");
             await(
                     "lingers=" + expected + " on the " + client + " service",
                     () -> ask(clients.get(client), "lingers", "probe-" + probes++)

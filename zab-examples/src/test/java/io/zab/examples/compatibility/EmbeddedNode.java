@@ -219,13 +219,14 @@ final class EmbeddedNode {
                 .join();
     }
 
-    /** Returns true from version 9 of the recipes, and leaves the lock free. */
+    /** Returns whether a lock stays taken after two forced releases, and leaves it free. */
     private static boolean lingersAfterAForcedRelease(Zab zab, String name) {
         Hold hold = holdWithMarker(zab, name, "999999");
         var _ = hold.lost().thenRun(hold::close);
         zab.lock(name).forceRelease(hold.token()).join();
-        boolean lingers = !zab.lock(name).holders().join().isEmpty();
         zab.lock(name).forceRelease(hold.token()).join();
+        boolean lingers = !zab.lock(name).holders().join().isEmpty();
+        zab.config().delete(".locks/" + name).join();
         zab.lock(name).acquire().orTimeout(1, TimeUnit.MINUTES).join().release().join();
         return lingers;
     }

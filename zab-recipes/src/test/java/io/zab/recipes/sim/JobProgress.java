@@ -86,7 +86,10 @@ final class JobProgress {
     }
 
     private void onClaim(JobRow.Run claimed) {
-        owedByToken.values().removeIf(owed -> replaces(claimed, owed.run(), givenBackTokens.contains(owed.run().token())));
+        owedByToken
+                .values()
+                .removeIf(owed -> replaces(
+                        claimed, owed.run(), givenBackTokens.contains(owed.run().token())));
         long nonce = run.reference()
                 .state()
                 .sessions()
@@ -104,8 +107,7 @@ final class JobProgress {
     /** A retry takes the place of the earlier attempts, and of the same attempt only if that was given back. */
     static boolean replaces(JobRow.Run claimed, JobRow.Run owed, boolean givenBack) {
         boolean repeats = claimed.attempt() > 1 && owed.attempt() == claimed.attempt();
-        return owed.hasSameOccurrence(claimed)
-                && (owed.attempt() < claimed.attempt() || (repeats && givenBack));
+        return owed.hasSameOccurrence(claimed) && (owed.attempt() < claimed.attempt() || (repeats && givenBack));
     }
 
     /** Describes a run that was claimed by this zxid and is still owed; null if there is none. */

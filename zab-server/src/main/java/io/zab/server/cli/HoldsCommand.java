@@ -93,7 +93,7 @@ final class HoldsCommand extends CommandGroup {
             name = "release",
             description =
                     "End the hold with this token. The next hold begins only when this one is no longer valid. The holder's code is not stopped."
-                            + " The lock of an HTTP client lingers for 1.25 ttl, or until a second release.",
+                            + " The lock of an HTTP client lingers for 1.25 ttl, however often you release it.",
             defaultValueProvider = ClientCommand.LongerTimeout.class)
     private static final class Release extends OnName {
         @CommandLine.Mixin
@@ -102,14 +102,24 @@ final class HoldsCommand extends CommandGroup {
         @CommandLine.Parameters(index = "1", paramLabel = "TOKEN", description = "The token, from holds list.")
         private long token;
 
+        @CommandLine.Option(
+                names = "--now",
+                description =
+                        "Free the lock at once, without lingering. An HTTP client that still runs may then work beside the next holder.")
+        private boolean now;
+
         Release(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected int run() throws Exception {
-            confirmation.ask("Release hold " + token + " of " + name + "? Its holder may still be working.");
-            Answer answer = change("DELETE", path() + "/" + inRange("TOKEN", token, 1, Long.MAX_VALUE), NO_BODY);
+            confirmation.ask("Release hold " + token + " of " + name
+                    + (now
+                            ? " and free the lock now? An HTTP client may then work beside the next holder."
+                            : "? Its holder may still be working."));
+            String hold = path() + "/" + inRange("TOKEN", token, 1, Long.MAX_VALUE);
+            Answer answer = change("DELETE", now ? hold + "?now=true" : hold, NO_BODY);
             if (!Boolean.TRUE.equals(answer.json().get("released"))) {
                 throw new CommandFailed(
                         ExitStatus.FAILED, "No hold has the token " + token + ". It may have ended; see holds list");
@@ -119,9 +129,9 @@ final class HoldsCommand extends CommandGroup {
                     answer,
                     seconds == 0
                             ? ""
-                            : "The hold has ended, but the lock lingers for about " + seconds
+                            : "The hold has ended, but the lock lingers for up to about " + seconds
                                     + " s, because its HTTP client may still run. If that client has stopped,"
-                                    + " run this command again to free the lock now");
+                                    + " add --now to free the lock at once");
         }
     }
 }

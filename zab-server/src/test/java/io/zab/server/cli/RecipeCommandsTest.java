@@ -79,11 +79,13 @@ class RecipeCommandsTest {
     }
 
     @Test
-    void releaseOfAnHttpClientsHoldSaysThatTheLockLingersUntilTheSecondRelease() throws Exception {
+    void releaseOfAnHttpClientsHoldSaysThatTheLockLingersUntilItIsReleasedNow() throws Exception {
         String token =
                 "" + cluster.send(1, "POST /locks/lent?ttl=600000").json().get("token");
 
-        assertThat(ok("holds", "release", "lent", token)).contains("lingers for about 750 s", "run this command again");
+        for (int i = 0; i < 2; i++) {
+            assertThat(ok("holds", "release", "lent", token)).contains("lingers for up to about 750 s", "add --now");
+        }
         assertThat(cluster.send(2, "POST /locks/lent?wait=0").status()).isEqualTo(409);
         for (CommandRun list : new CommandRun[] {start("holds", "list", "lent"), start("holds", "all")}) {
             assertThat(list.status()).isZero();
@@ -91,7 +93,7 @@ class RecipeCommandsTest {
             assertThat(list.err()).contains("Hold " + token + " has ended, but its lock lingers");
         }
 
-        assertThat(ok("holds", "release", "lent", token)).isEmpty();
+        assertThat(ok("holds", "release", "lent", token, "--now")).isEmpty();
         assertThat(ok("holds", "list", "lent")).isEmpty();
     }
 

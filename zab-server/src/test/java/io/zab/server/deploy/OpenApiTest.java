@@ -137,6 +137,8 @@ class OpenApiTest {
         call("DELETE /holds/{name}/{token}", "b", token);
         call("POST /console/release?name=c&seen=" + at(call("POST /locks/{name}?ttl=600000", "c"), "token"));
         send(412, "POST /console/release?name=c&seen=1", "");
+        call("DELETE /holds/{name}/{token}?now=true", "b", token);
+        call("POST /console/release-now?name=d&seen=" + at(call("POST /locks/{name}?ttl=600000", "d"), "token"));
     }
 
     private void callQueues(Zab service) throws Exception {

@@ -58,6 +58,12 @@ final class Call {
         return text.isEmpty() ? "" : Keys.checked("value of " + parameter, text);
     }
 
+    /** Returns a parameter that is false by default. */
+    boolean flag(String parameter) {
+        known.add(parameter);
+        return request.flag(parameter);
+    }
+
     /** Returns a numeric parameter, or {@code absent}, which may be out of range. */
     long number(String parameter, long absent, long min, long max) {
         known.add(parameter);

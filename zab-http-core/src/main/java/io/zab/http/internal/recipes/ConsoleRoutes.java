@@ -44,7 +44,7 @@ final class ConsoleRoutes {
 
     private static Need need(OperatorAction action) {
         return switch (action) {
-            case END, RELEASE, BUDGET, QUOTA -> Need.ADMIN;
+            case END, RELEASE, RELEASE_NOW, BUDGET, QUOTA -> Need.ADMIN;
             case TRIGGER, PAUSE, RESUME, REMOVE, REDRIVE, DISCARD, REDRIVE_ALL, DISCARD_ALL, RETRY, SET, ROLLBACK ->
                 Need.WRITE;
         };

@@ -40,8 +40,9 @@ final class HoldRoutes {
     private Action release(Call call) {
         String name = call.name(0, "name");
         long token = call.id(1);
-        call.intends(ActionNames.of(OperatorAction.RELEASE, name, token));
-        return () -> call.inTime(call.operations(zab).release(name, token))
+        OperatorAction action = call.flag("now") ? OperatorAction.RELEASE_NOW : OperatorAction.RELEASE;
+        call.intends(ActionNames.of(action, name, token));
+        return () -> call.inTime(call.operations(zab).release(action, name, token))
                 .thenApply(release -> Call.ok("released", release.ended(), "lingerMillis", release.lingerMillis()));
     }
 

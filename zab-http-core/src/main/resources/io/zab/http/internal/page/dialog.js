@@ -26,7 +26,7 @@ export function showDialog(title, content, {verb, action, destroys} = {}) {
       setText(problem, '');
       await action().then(() => dialog.close(), failure => {
         setText(problem, failure.message);
-        // The operator must see the list first: a second release, for example, would also end the lock's lingering.
+        // The first request may have been applied, so the operator must see the list before repeating it.
         confirm.ariaDisabled = String(Boolean(destroys && failure.unknown));
       });
     }, destroys ? 'confirm danger' : 'confirm');

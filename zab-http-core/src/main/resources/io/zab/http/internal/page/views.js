@@ -149,9 +149,10 @@ export function createViews({read, send, control}) {
         + (row.lingerMillis > 0 ? ` The lock then ${lingers(row.lingerMillis)}` : ''),
       {name: row.name, seen: row.tokenString});
 
-  const free = row => confirmed('Free now', 'release', {what: ['free ', exact(row.name), ' now']},
-      `The hold with token ${row.tokenString} has ended, but its HTTP client may still be working. The lock is free within`
-        + ` about ${duration(row.lingerMillis)}. Free it now only if that client has stopped.`,
+  const free = row => confirmed('Free now', 'release-now', {what: ['free ', exact(row.name), ' now']},
+      `The HTTP client of the hold with token ${row.tokenString} may still be working, and would then work beside the next holder.`
+        + ` Free the lock now only if that client has stopped. ${row.lingering ? 'Otherwise' : 'After "Release",'}`
+        + ` it is free within about ${duration(row.lingerMillis)}.`,
       {name: row.name, seen: row.tokenString});
 
   function edit({key, value, revisionString: seen}, warning = '') {
@@ -297,7 +298,7 @@ export function createViews({read, send, control}) {
         time(row.since),
         count(row.waiters),
       ],
-      actions: row => [row.lingering ? free(row) : release(row)],
+      actions: row => [!row.lingering && release(row), row.lingerMillis > 0 && free(row)],
     },
     settings: {
       title: 'Settings', filter: 'key', id: row => row.key,

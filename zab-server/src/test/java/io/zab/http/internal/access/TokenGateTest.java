@@ -67,7 +67,7 @@ class TokenGateTest {
             POST /console/budget /console/quota | admin
             POST /console/trigger /console/pause /console/resume /console/remove | write
             POST /console/redrive /console/discard /console/set /console/rollback /console/delete | write
-            POST /console/end /console/release | admin
+            POST /console/end /console/release /console/release-now | admin
             POST /members /leader /backup /replicas/compare /replicas/repair /replicas/snapshot /upgrade/finish | admin
             DELETE /holds/a/1 /jobs/a/runs/1 /jobs//runs/ | admin
             """;

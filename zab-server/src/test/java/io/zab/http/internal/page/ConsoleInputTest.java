@@ -245,11 +245,12 @@ class ConsoleInputTest {
         browser.click("[data-operation=release]");
         browser.awaitText("dialog", "then lingers for about 12 min");
 
-        browser.doubleClick("dialog .confirm", APART, false, until("#console-list", "Free now"));
+        browser.doubleClick("dialog .confirm", APART, false, until("#console-list", "free within"));
 
         browser.awaitText("#console-result", "Done: release deploy. The lock lingers for about 12 min");
         browser.screenshot("console-lingering");
-        browser.click("[data-operation=release]");
+        browser.click("[data-operation=release-now]");
+        browser.awaitText("dialog", "beside the next holder");
         browser.click("dialog .confirm");
         browser.awaitText("#console-result", "Done: free deploy now.");
         browser.awaitText("#console-range", "0 of 0");

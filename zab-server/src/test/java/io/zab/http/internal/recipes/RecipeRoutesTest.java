@@ -151,8 +151,22 @@ class RecipeRoutesTest {
         for (String list : lists) {
             assertThat(ok(3, list).toString()).contains("lingering=true", "lingerMillis=750000");
         }
-        assertThat(ok(2, release).get("lingerMillis")).hasToString("0");
+        assertThat(ok(2, release).get("lingerMillis")).hasToString("750000");
+        assertThat(ok(2, release.replace("release", "release-now")).get("lingerMillis"))
+                .hasToString("0");
         ok(3, "POST /locks/forced?wait=50000&timeout=50000");
+    }
+
+    @Test
+    void releaseNowEndsACurrentHoldAndFreesItsLock() throws Exception {
+        String release =
+                "DELETE /holds/freed/" + ok(1, "POST /locks/freed?ttl=600000").get("token") + "?now=";
+
+        assertThat(cluster.send(2, release + "yes").status()).isEqualTo(400);
+        assertThat(ok(2, release + "true").toString()).contains("released=true", "lingerMillis=0");
+
+        ok(3, "POST /locks/freed?ttl=600000&wait=0");
+        assertThat(ok(2, release + "true").get("released")).isEqualTo(false);
     }
 
     /** Before version 8 of the recipes, a marker does not keep its lock taken. */

@@ -22,6 +22,7 @@ public final class ActionNames {
             case TRIGGER, PAUSE, RESUME, REMOVE -> action + " job " + quote(name);
             case END -> "end run " + seen + " of job " + quote(name);
             case RELEASE -> "release hold " + seen + " of " + quote(name);
+            case RELEASE_NOW -> "release hold " + seen + " of " + quote(name) + " now";
             case REDRIVE, DISCARD, RETRY -> action + " message " + seen + " of queue " + quote(name);
             case REDRIVE_ALL, DISCARD_ALL ->
                 (action == OperatorAction.REDRIVE_ALL ? "redrive" : "discard") + " all dead letters"

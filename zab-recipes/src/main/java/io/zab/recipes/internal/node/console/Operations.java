@@ -85,8 +85,8 @@ public final class Operations {
             case END ->
                 endRun(name, required(seen, "the run's token"))
                         .thenAccept(ended -> check(ended, RefusedException.STALE, "That run has already ended"));
-            case RELEASE ->
-                release(name, required(seen, "the hold's token")).thenApply(release -> {
+            case RELEASE, RELEASE_NOW ->
+                release(action, name, required(seen, "the hold's token")).thenApply(release -> {
                     check(release.ended(), RefusedException.STALE, "That hold has already ended");
                     return release;
                 });
@@ -159,10 +159,12 @@ public final class Operations {
      */
     public record Release(boolean ended, long lingerMillis) {}
 
-    public CompletableFuture<Release> release(String name, long token) {
+    /** @param action {@link OperatorAction#RELEASE} or {@link OperatorAction#RELEASE_NOW} */
+    public CompletableFuture<Release> release(OperatorAction action, String name, long token) {
+        boolean now = action == OperatorAction.RELEASE_NOW;
         return logged(
-                        ActionNames.of(OperatorAction.RELEASE, name, token),
-                        onAnyKind(kinds(name), lock -> lock.forceRelease(token)))
+                        ActionNames.of(action, name, token),
+                        onAnyKind(kinds(name), lock -> now ? lock.forceReleaseNow(token) : lock.forceRelease(token)))
                 .thenApply(ended -> {
                     Linger linger = engine.process()
                             .callLocked(() -> node.parts().locks().lingerOf(name, token));

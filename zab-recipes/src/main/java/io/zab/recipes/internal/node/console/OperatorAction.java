@@ -13,6 +13,7 @@ public enum OperatorAction {
     REMOVE,
     END,
     RELEASE,
+    RELEASE_NOW,
     REDRIVE,
     DISCARD,
     REDRIVE_ALL,
@@ -36,7 +37,7 @@ public enum OperatorAction {
     public boolean takes(String parameter) {
         return switch (this) {
             case TRIGGER, PAUSE, RESUME, REMOVE -> false;
-            case END, RELEASE, REDRIVE, DISCARD, RETRY -> parameter.equals("seen");
+            case END, RELEASE, RELEASE_NOW, REDRIVE, DISCARD, RETRY -> parameter.equals("seen");
             case REDRIVE_ALL, DISCARD_ALL -> List.of("seen", "filter").contains(parameter);
             case SET -> List.of("seen", "value").contains(parameter);
             case ROLLBACK -> List.of("seen", "to").contains(parameter);
