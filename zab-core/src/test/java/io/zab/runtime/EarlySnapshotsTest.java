@@ -10,6 +10,7 @@ import io.zab.StateDigest;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.ZabNode;
+import io.zab.MetricsListener;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -136,6 +137,40 @@ class EarlySnapshotsTest {
         start(9, joined);
 
         assertThat(joined.peak).isZero();
+    }
+
+    @Test
+    void returningNodeDoesNotReplayABacklogThatWasDrainedInItsAbsence() {
+        ZabNode voter = start(1, new SizedBacklog());
+        start(9, new SizedBacklog()).close();
+        var stored = new CompletableFuture<Void>();
+        voter.addMetricsListener(new MetricsListener() {
+            @Override
+            public void onSnapshot(long nanos, Throwable failure) {
+                stored.complete(null);
+            }
+        });
+        fill(4);
+        drain();
+        assertThat(stored).succeedsWithin(WAIT);
+
+        Backlog returned = new SizedBacklog();
+        start(9, returned);
+
+        assertThat(returned.peak).isZero();
+    }
+
+    @Test
+    void returningNodeGetsOnlyTheLogIfTheStateHasNotShrunk() {
+        ZabNode voter = start(1, new SizedBacklog());
+        start(9, new SizedBacklog()).close();
+        fill(4);
+        voter.admin().takeSnapshot(WAIT).join();
+
+        Backlog returned = new SizedBacklog();
+        start(9, returned);
+
+        assertThat(returned.peak).isEqualTo(4 * MESSAGE_BYTES);
     }
 
     @Test

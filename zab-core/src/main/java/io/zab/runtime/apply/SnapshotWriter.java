@@ -24,6 +24,7 @@ public final class SnapshotWriter {
     private final NodeScope scope;
     private volatile Zxid failedAt = Zxid.NONE;
     private volatile @Nullable Throwable lastFailure;
+    private volatile boolean writingShrunk;
 
     SnapshotWriter(
             StateMachineRunner runner, ApplyControl control, SnapshotPolicy policy, NodeStore files, NodeScope scope) {
@@ -39,12 +40,19 @@ public final class SnapshotWriter {
         return failedAt.isBefore(position) ? null : lastFailure;
     }
 
+    /** Returns whether the snapshot of a state that has shrunk is being written. Any thread. */
+    boolean isWritingShrunk() {
+        return writingShrunk;
+    }
+
     /** Takes the views, and returns the task that writes them. Apply thread. */
     Runnable capture(SnapshotHeader header, ViewJobs.Job job) {
         long reportedBytes = runner.stateBytes();
+        boolean checkpoint = runner.machines().takesCheckpoints();
+        boolean shrunk = policy.hasShrunk() && !checkpoint;
+        writingShrunk = shrunk;
         policy.onSnapshot(reportedBytes);
         Zxid zxid = header.zxid();
-        boolean checkpoint = runner.machines().takesCheckpoints();
         Snapshot view = runner.snapshot(job.views, checkpoint);
         int format = checkpoint ? Checkpoint.SNAPSHOT_FORMAT : runner.snapshotFormat();
         return () -> {
@@ -56,13 +64,20 @@ public final class SnapshotWriter {
                 scope.log().debug("snapshot at {} written in {} ms", zxid, nanos / 1_000_000);
                 control.onWritten(nanos);
                 policy.onStored(bytes, reportedBytes, nanos);
-                scope.mailbox().put(peer -> peer.snapshotWritten(zxid));
+                scope.mailbox().put(peer -> {
+                    if (shrunk) {
+                        peer.stateShrunk(zxid);
+                    }
+                    peer.snapshotWritten(zxid);
+                });
                 span.end(null);
             } catch (Throwable t) {
                 if (!job.isCancelled() || scope.stop().get() == null) {
                     span.end(t);
                 }
                 onFailure(zxid, job, t);
+            } finally {
+                writingShrunk = false;
             }
         };
     }
