@@ -3,6 +3,7 @@ package io.zab.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.MetricsListener;
 import io.zab.PeerId;
 import io.zab.SizedState;
 import io.zab.Snapshot;
@@ -10,7 +11,6 @@ import io.zab.StateDigest;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.ZabNode;
-import io.zab.MetricsListener;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;

@@ -28,6 +28,6 @@ public final class EntryCost {
     /** Returns the heap that a map takes in this JVM. */
     public static long inThisJvm(Table table) {
         long wide = ArrayLayout.WIDE_REFERENCES ? table.entries().size() : 0;
-        return table.heapBytes() + wide * WIDE_REFERENCE_BYTES;
+        return table.heapBytes() + table.paddingBytes() + wide * WIDE_REFERENCE_BYTES;
     }
 }

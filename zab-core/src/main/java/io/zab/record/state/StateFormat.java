@@ -91,12 +91,14 @@ public final class StateFormat {
         List<Key> keys = new ArrayList<>();
         List<Cell> cells = new ArrayList<>();
         long heapBytes = 0;
+        long paddingBytes = 0;
         for (int left = in.readInt(); left > 0; left--) {
             keys.add(new Key(readBytes(in)));
             cells.add(new Cell(in.readLong(), readBytes(in)));
-            heapBytes += Table.heapBytes(keys.getLast(), cells.getLast().value());
+            heapBytes += EntryCost.of(keys.getLast(), cells.getLast().value());
+            paddingBytes += EntryCost.paddingOf(cells.getLast().value());
         }
-        return new Table(PersistentMap.ofSorted(keys, cells), revision, foreignRevision, heapBytes);
+        return new Table(PersistentMap.ofSorted(keys, cells), revision, foreignRevision, heapBytes, paddingBytes);
     }
 
     private static byte[] readBytes(DataInput in) throws IOException {

@@ -7,17 +7,12 @@ import io.zab.collect.PersistentMap;
  *
  * @param revision that of the latest command that wrote it; 0 if none has
  * @param foreignRevision that of the latest write outside the chain of that command
- * @param heapBytes an estimate of the heap that the entries take
+ * @param heapBytes the sum of the entries' {@linkplain EntryCost sizes}
+ * @param paddingBytes what this JVM's collector wastes beside them
  */
-public record Table(PersistentMap<Key, Cell> entries, long revision, long foreignRevision, long heapBytes) {
-    static final Table EMPTY = new Table(PersistentMap.empty(), 0, 0, 0);
-
-    /** A tree node, a key, a cell and the headers of two arrays. */
-    private static final int ENTRY_BYTES = 120;
-
-    static long heapBytes(Key key, byte[] value) {
-        return (long) ENTRY_BYTES + key.bytes().length + value.length;
-    }
+public record Table(
+        PersistentMap<Key, Cell> entries, long revision, long foreignRevision, long heapBytes, long paddingBytes) {
+    static final Table EMPTY = new Table(PersistentMap.empty(), 0, 0, 0, 0);
 
     /** Returns whether a part's reads would give the same now, if they saw the revision {@code base} and this chain's writes. */
     boolean isCurrent(Part part, long base, Chain own) {
@@ -47,15 +42,23 @@ public record Table(PersistentMap<Key, Cell> entries, long revision, long foreig
     Table write(Part part, long next, Chain own) {
         PersistentMap<Key, Cell> written = part.cleared() ? PersistentMap.empty() : entries;
         long bytes = part.cleared() ? 0 : heapBytes;
+        long padding = part.cleared() ? 0 : paddingBytes;
         for (Step step : part.steps()) {
             if (step.writes()) {
                 Key key = step.key();
                 byte[] value = step.value();
                 Cell old = written.get(key);
-                bytes += (value == null ? 0 : heapBytes(key, value)) - (old == null ? 0 : heapBytes(key, old.value()));
+                if (old != null) {
+                    bytes -= EntryCost.of(key, old.value());
+                    padding -= EntryCost.paddingOf(old.value());
+                }
+                if (value != null) {
+                    bytes += EntryCost.of(key, value);
+                    padding += EntryCost.paddingOf(value);
+                }
                 written = value == null ? written.remove(key) : written.put(key, new Cell(next, value));
             }
         }
-        return new Table(written, next, own.includes(revision) ? foreignRevision : revision, bytes);
+        return new Table(written, next, own.includes(revision) ? foreignRevision : revision, bytes, padding);
     }
 }

@@ -36,6 +36,11 @@ public final class Attempt<S> {
         return runs;
     }
 
+    /** Returns whether it may pass a low disk. */
+    public boolean addsNothing() {
+        return layer.onlyDeletes || Growth.boundOf(patch.parts()) == 0;
+    }
+
     /** Returns the latest deadline of its updates. */
     public long deadlineNanos() {
         return deadlineNanos;

@@ -25,6 +25,9 @@ final class Batch<S> implements Source {
     /** The time that the functions have taken. */
     long runNanos;
 
+    /** The fewest free bytes beside which a run has not fitted. */
+    long refusedAtFreeBytes = Long.MAX_VALUE;
+
     /** The oldest first, and this batch's own last. */
     private final List<Layer> layers;
 
@@ -45,6 +48,15 @@ final class Batch<S> implements Source {
 
     boolean writes() {
         return writes;
+    }
+
+    /** Returns at least what this batch and the commands below it add to the size of the base. */
+    long growthBytes() {
+        long growth = 0;
+        for (Layer each : layers) {
+            growth += each.growthBytes;
+        }
+        return growth;
     }
 
     boolean isFull() {

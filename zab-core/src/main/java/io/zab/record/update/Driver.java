@@ -12,6 +12,11 @@ public interface Driver<S> {
     /** Returns the record's version that this node knows to be active, and at least 1. */
     int activeVersion();
 
+    /** Returns what the next batch may add. */
+    default Capacity capacity() {
+        return Capacity.UNLIMITED;
+    }
+
     /** Returns the next new update in the order of their calls, or null. */
     @Nullable
     Update<S> poll();

@@ -24,6 +24,12 @@ final class Layer {
 
     private final Map<Integer, Merged> maps = new TreeMap<>();
 
+    /** At least what the runs add to the record's size. */
+    long growthBytes;
+
+    /** Whether each run that writes has been checked to be a deletion. */
+    boolean onlyDeletes;
+
     /** Adds a part of the next run. Only the first use of a key reads it from below this layer. */
     void add(Part part) {
         Merged merged = maps.computeIfAbsent(part.map(), _ -> new Merged());

@@ -179,7 +179,8 @@ public final class Proposer<S> {
         long elapsed = 0;
         boolean ran = false;
         List<Run<S>> answered = new ArrayList<>();
-        while (!batch.isFull() && elapsed < BATCH_NANOS) {
+        Admission<S> admission = new Admission<>(driver.capacity(), batch, bytesMax);
+        while (admission.isOpen() && elapsed < BATCH_NANOS) {
             Update<S> update = returned.isEmpty() ? driver.poll() : returned.removeFirst();
             if (update == null) {
                 break;
@@ -187,10 +188,10 @@ public final class Proposer<S> {
             boolean mayAnswer =
                     !confirmed.isEmpty() && confirmed.remove(update) && batch.runs.isEmpty() && !batch.chained;
             if (update.isOpen()) {
-                Run<S> run = Run.of(update, schema, batch, bytesMax, version);
+                Run<S> run = admission.check(Run.of(update, schema, batch, bytesMax, version));
                 if (mayAnswer && !run.writes()) {
                     answered.add(run);
-                } else if (!batch.add(run, bytesMax)) {
+                } else if (!admission.add(run)) {
                     returned.addFirst(update);
                 }
                 ran = true;
@@ -218,6 +219,8 @@ public final class Proposer<S> {
             for (Run<S> run : runs) {
                 run.parts().forEach(layer::add);
             }
+            layer.growthBytes = Growth.boundOf(layer.parts());
+            layer.onlyDeletes = batch.layer.onlyDeletes;
             if (runs.isEmpty() && !queued) {
                 return;
             }
@@ -319,12 +322,17 @@ public final class Proposer<S> {
         giveBack(batch.runs.subList(covered, batch.runs.size()));
         if (failure != null) {
             driver.fail(updatesOf(before), failure);
-        } else if (head.isCurrent(batch.layer.parts(), batch.base.revision())) {
+        } else if (head.isCurrent(batch.layer.parts(), batch.base.revision()) && !hasFreedSpace(batch)) {
             answer(before);
         } else {
             giveBack(before);
             confirmed.addAll(updatesOf(before));
         }
+    }
+
+    /** A refusal must not miss a deletion that another node had completed before the call. */
+    private boolean hasFreedSpace(Batch<S> batch) {
+        return batch.refusedAtFreeBytes != Long.MAX_VALUE && driver.capacity().freeBytes() > batch.refusedAtFreeBytes;
     }
 
     private void answer(List<Run<S>> runs) {

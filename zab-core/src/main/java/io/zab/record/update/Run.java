@@ -1,6 +1,7 @@
 package io.zab.record.update;
 
 import io.zab.PayloadTooLargeException;
+import io.zab.ZabException;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Part;
 import io.zab.record.state.PatchFormat;
@@ -57,6 +58,20 @@ public record Run<S>(Update<S> update, Outcome outcome, List<Part> parts, long b
             writes |= part.writes();
         }
         return new Run<>(update, outcome, sent, bytes, writes);
+    }
+
+    /** Keeps only the reads, which must still be confirmed: on a newer state, the function might write something else. */
+    Run<S> refused(ZabException failure) {
+        List<Part> reads = parts.stream().map(Run::withoutWrites).toList();
+        return new Run<>(update, new Outcome.Threw(failure), reads, PatchFormat.sizeOf(reads), false);
+    }
+
+    private static Part withoutWrites(Part part) {
+        List<Step> reads = part.steps().stream()
+                .filter(step -> step.seen() != Step.Seen.NOTHING)
+                .map(step -> Step.read(step.key(), step.seen()))
+                .toList();
+        return new Part(part.map(), part.scanned(), false, reads);
     }
 
     private static Part withReadsAsScan(Part part) {

@@ -2,6 +2,7 @@ package io.zab.runtime.heap;
 
 import static io.zab.heap.HeapEstimate.MIB;
 
+import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.heap.HeapEstimate;
 import io.zab.heap.SharedHeap;
@@ -11,6 +12,7 @@ import io.zab.record.state.EntryCost;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Table;
 import io.zab.record.update.Capacity;
+import io.zab.runtime.request.RequestExceptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -109,27 +111,22 @@ public final class RecordLimit implements SharedHeap {
         return smallest == null ? Long.MAX_VALUE : smallest.bytes;
     }
 
-    /**
-     * Returns what one record's updates may add.
-     *
-     * @param diskLow see {@link Capacity#diskLow}
-     */
-    public Capacity capacity(boolean diskLow) {
+    /** Returns what one record's updates may add. */
+    public Capacity capacity(Capacity.@Nullable LowDisk lowDisk) {
         Use use = measure();
         Bound smallest = smallest(use);
+        if (smallest == null) {
+            return new Capacity(Capacity.UNLIMITED.freeBytes(), 1, Capacity.UNLIMITED.heapFull(), lowDisk);
+        }
         PeerMembers now = members.get();
         int writers = Math.max(
                 1, records.size() * (now.voters().size() + now.observers().size()));
-        return new Capacity(
-                smallest == null ? Capacity.UNLIMITED.freeBytes() : smallest.bytes - use.records, writers, diskLow);
+        return new Capacity(smallest.bytes - use.records, writers, growth -> refuse(use, smallest, growth), lowDisk);
     }
 
-    /** Returns why an update that adds this much was refused, and what to do. */
-    public String describeRefusal(long growthBytes) {
-        Use use = measure();
-        Bound smallest = smallest(use);
-        return "the update adds " + growthBytes + " bytes to the heap, and "
-                + describe(use, smallest == null ? boundOf(self, use.own, use) : smallest, growthBytes);
+    private NotAppliedException refuse(Use use, Bound bound, long growthBytes) {
+        return new NotAppliedException(RequestExceptions.NOT_APPLIED + "the update adds " + growthBytes
+                + " bytes to the heap, and " + describe(use, bound, growthBytes));
     }
 
     /** Sends this node's heap if it has changed, and warns if the records are nearly full. Protocol thread. */

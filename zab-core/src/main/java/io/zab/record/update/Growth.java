@@ -1,0 +1,88 @@
+package io.zab.record.update;
+
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.EntryCost;
+import io.zab.record.state.Key;
+import io.zab.record.state.Part;
+import io.zab.record.state.Step;
+import io.zab.record.state.Table;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Measures what a run's writes add to the state that the run has seen, which is that of a batch that it has not joined yet. */
+final class Growth {
+    /** The most bytes of values that a deletion may rewrite on a low disk. */
+    static final int REWRITTEN_BYTES_MAX = 4 << 10;
+
+    private Growth() {}
+
+    /** Returns an upper bound that needs no lookup. */
+    static long boundOf(List<Part> parts) {
+        long bytes = 0;
+        for (Part part : parts) {
+            for (Step step : part.steps()) {
+                bytes += costOf(step.key(), step.value());
+            }
+        }
+        return bytes;
+    }
+
+    /** Returns the change of the record's size, which is negative if it shrinks. */
+    static long of(List<Part> parts, Batch<?> seen) {
+        long bytes = boundOf(parts);
+        for (Part part : parts) {
+            if (part.cleared()) {
+                bytes -= sizeOf(part.map(), seen);
+            } else {
+                for (Step step : part.steps()) {
+                    bytes -= step.writes() ? costOf(step.key(), seen.find(part.map(), step.key())) : 0;
+                }
+            }
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns whether the writes delete something and add nothing. They may rewrite a few values without enlarging them, as a
+     * deletion does that keeps a total or an index.
+     */
+    static boolean onlyDeletes(List<Part> parts, Batch<?> seen) {
+        boolean deletes = false;
+        long rewritten = 0;
+        for (Part part : parts) {
+            deletes |= part.cleared();
+            for (Step step : part.steps()) {
+                byte[] value = step.value();
+                if (value == null) {
+                    deletes |= step.writes();
+                    continue;
+                }
+                byte[] old = seen.find(part.map(), step.key());
+                if (old == null || old.length < value.length) {
+                    return false;
+                }
+                rewritten += step.key().bytes().length + value.length;
+            }
+        }
+        return deletes && rewritten <= REWRITTEN_BYTES_MAX;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The same tree shows that no layer has written the map.
+    private static long sizeOf(int map, Batch<?> seen) {
+        Table applied = seen.base.table(map);
+        PersistentMap<Key, Cell> entries = seen.entries(map);
+        if (entries == applied.entries()) {
+            return applied.heapBytes();
+        }
+        long bytes = 0;
+        for (PersistentMap.Node<Key, Cell> entry : entries) {
+            bytes += EntryCost.of(entry.key(), entry.value().value());
+        }
+        return bytes;
+    }
+
+    private static long costOf(Key key, byte @Nullable [] value) {
+        return value == null ? 0 : EntryCost.of(key, value);
+    }
+}
