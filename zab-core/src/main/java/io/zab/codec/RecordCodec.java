@@ -15,6 +15,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -122,13 +123,24 @@ final class RecordCodec {
                         default -> ValueCodecs.forType(plain);
                     };
         }
-        if (codec == null) {
+        if (codec == null && isGeneric(type)) {
+            throw new IllegalArgumentException(where + " has the type " + type.getTypeName()
+                    + ", but a stored record or sealed interface cannot be generic."
+                    + " Declare one without type parameters for each use");
+        } else if (codec == null) {
             throw new IllegalArgumentException(where + " has the unsupported type " + type.getTypeName()
                     + ". Use primitives, strings, byte arrays, enums, UUID, BigDecimal, BigInteger, java.time values,"
                     + " Optional, List, Set, Map, records or sealed interfaces." + KOTLIN);
         }
         // The JIT compiler inlines a nested record only if its handles are constants.
         return codec instanceof DeferredRecord nested ? nested.composed() : (Codec<Object>) codec;
+    }
+
+    private static boolean isGeneric(Type type) {
+        return type instanceof TypeVariable<?>
+                || (type instanceof ParameterizedType generic
+                        && generic.getRawType() instanceof Class<?> raw
+                        && (raw.isRecord() || (raw.isInterface() && raw.isSealed())));
     }
 
     private @Nullable Codec<?> deriveCollection(Type collection, Type[] arguments, String where) {

@@ -91,7 +91,11 @@ final class Draft implements Entries {
     }
 
     private void requireOpen() {
-        if (closed) {
+        if (closed && runLimits.encoding) {
+            throw new IllegalStateException("The update changed nothing, because it stores " + codec.name()
+                    + " or one of its views as a value, or within one. Store a copy, such as new LinkedHashMap<>(map)"
+                    + " or new LinkedHashSet<>(set)");
+        } else if (closed) {
             throw new IllegalStateException(
                     codec.name() + " or one of its views was used after its update's function had"
                             + " returned. Return a copy, such as List.copyOf(map.values()), or use read()");

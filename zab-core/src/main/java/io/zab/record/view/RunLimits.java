@@ -13,6 +13,9 @@ final class RunLimits {
     private long keptBytes;
     private @Nullable IllegalStateException failure;
 
+    /** Whether the run's values are being encoded, so that only one of them can be using a closed map. */
+    volatile boolean encoding;
+
     RunLimits(FirstPuts firstPuts, long keptBytesMax) {
         this.firstPuts = firstPuts;
         this.keptBytesMax = keptBytesMax;

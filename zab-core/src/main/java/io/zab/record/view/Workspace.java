@@ -71,8 +71,13 @@ public final class Workspace<S> {
         runLimits.requireMet();
         WriteLimits limits = new WriteLimits(bytesMax, activeVersion, schema.version());
         List<Part> parts = new ArrayList<>(drafts.size());
-        for (Draft draft : drafts) {
-            parts.add(draft.effects(limits));
+        runLimits.encoding = true;
+        try {
+            for (Draft draft : drafts) {
+                parts.add(draft.effects(limits));
+            }
+        } finally {
+            runLimits.encoding = false;
         }
         return new Effects(parts, limits.version());
     }
