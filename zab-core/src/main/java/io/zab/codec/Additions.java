@@ -211,8 +211,11 @@ final class Additions {
             }
             in.additions = this;
             T value = layout.read(in);
-            if (strict && (!entries.isEmpty() || (queued != null && queued.hasUnused()))) {
-                throw new IOException("the value has a component that this node's record lacks. Upgrade this node");
+            if (!entries.isEmpty() || (queued != null && queued.hasUnused())) {
+                if (strict) {
+                    throw new IOException("the value has a component that this node's record lacks. Upgrade this node");
+                }
+                CodecWatch.beforeAddition(Integer.MAX_VALUE); // Its version is unknown.
             }
             return value;
         }
@@ -233,10 +236,14 @@ final class Additions {
         }
 
         /** Returns a component of the record that was counted last, or null if the header lacks it. */
-        <T> @Nullable T take(int position, Codec<T> codec) throws IOException {
+        <T> @Nullable T take(int position, int since, Codec<T> codec) throws IOException {
             long key = key(records - 1, position);
             byte[] bytes = entries.remove(key);
-            if (queued != null && queued.advanceTo(key) && bytes == null) {
+            boolean inQueue = queued != null && queued.advanceTo(key);
+            if (inQueue || bytes != null) {
+                CodecWatch.beforeAddition(since);
+            }
+            if (queued != null && inQueue && bytes == null) {
                 if (queued.available() > ARRAY_BYTES) {
                     return drain(codec, queued, strict);
                 }

@@ -51,14 +51,53 @@ public final class CodecLayout {
         return new LayoutChanges(earlier.root, root).all();
     }
 
-    /** Returns whether a correct release can have this layout after the earlier one. It may add constants, or delete unused constants and records. */
-    public boolean canFollow(CodecLayout earlier) {
-        return new LayoutChanges(earlier.root, root).canBeCorrect();
-    }
-
     /** Returns those of the {@linkplain #unsafeChangesSince unsafe changes} that give stored bytes another meaning. */
     public List<String> misreadingsOf(CodecLayout earlier) {
         return new LayoutChanges(earlier.root, root).misreadings();
+    }
+
+    /**
+     * Returns the changes for which this release must not read the data of another. A correct upgrade has none, and neither has
+     * its rollback. Nothing is stored for a version before it is active, so the writer's higher versions are ignored.
+     */
+    public List<String> misreadingsOfData(CodecLayout writer, int activeVersion) {
+        LayoutNode stored = writer.root.upTo(activeVersion);
+        return writer.root.isUnescapedFormOf(root) || canFollow(stored, root)
+                ? List.of()
+                : new LayoutChanges(stored, root).ofStoredData();
+    }
+
+    /**
+     * Returns the changes since another release if a value of at most this version has another meaning in it, or else none.
+     * Either release may be the newer one.
+     */
+    public List<String> conflictsWith(CodecLayout other, int version) {
+        boolean agree = other.root.isUnescapedFormOf(root)
+                || (conflicts(other.root.upTo(version), root).isEmpty()
+                        && conflicts(root.upTo(version), other.root).isEmpty());
+        return agree ? List.of() : conflicts(other.root, root);
+    }
+
+    private static List<String> conflicts(LayoutNode from, LayoutNode to) {
+        return canFollow(from, to) ? List.of() : new LayoutChanges(from, to).misreadings();
+    }
+
+    /** Returns whether a correct release can have one layout after the other. It may add constants, or delete unused constants and records. */
+    private static boolean canFollow(LayoutNode later, LayoutNode earlier) {
+        return new LayoutChanges(earlier, later).canBeCorrect();
+    }
+
+    /** Returns this layout without the components and tagged records of higher versions. */
+    public CodecLayout upTo(int version) {
+        return new CodecLayout(root.upTo(version));
+    }
+
+    public boolean isOfReplicatedRecord() {
+        return root.label().equals(LayoutNode.MAPS);
+    }
+
+    public int highestVersion() {
+        return root.highestVersion();
     }
 
     /** Like {@link #misreadingsOf(CodecLayout)}, but only for the record of a command that this layout has encoded. */
@@ -78,7 +117,7 @@ public final class CodecLayout {
      * record's constructor may still reject them.
      */
     public Optional<String> whyUnreadable(byte[] command) {
-        if (root.label().equals(LayoutNode.MAPS)) {
+        if (isOfReplicatedRecord()) {
             return Optional.empty(); // A replicated record applies keys and values without decoding them.
         }
         try {

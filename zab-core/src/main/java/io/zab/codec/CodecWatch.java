@@ -16,6 +16,9 @@ public abstract class CodecWatch {
     /** Precedes each value that the codec of this type reads, and may fail that read. */
     protected abstract void onRead(Class<?> type) throws IOException;
 
+    /** Precedes each part of that value which a version above 1 has added, and may fail the read. */
+    protected abstract void onAddition(int since) throws IOException;
+
     /** Watches the calling thread until {@link #end}. */
     protected final void begin() {
         ACTIVE.put(Thread.currentThread(), this);
@@ -36,6 +39,13 @@ public abstract class CodecWatch {
         CodecWatch watch = current();
         if (watch != null) {
             watch.onRead(type);
+        }
+    }
+
+    static void beforeAddition(int since) throws IOException {
+        CodecWatch watch = current();
+        if (watch != null) {
+            watch.onAddition(since);
         }
     }
 

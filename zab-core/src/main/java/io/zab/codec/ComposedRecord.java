@@ -126,7 +126,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
         @Override
         public Object read(DataInput in) throws IOException {
             Object stored = in instanceof ByteInput bytes && bytes.additions != null
-                    ? bytes.additions.take(position, codec)
+                    ? bytes.additions.take(position, since, codec)
                     : null;
             if (stored != null) {
                 return stored;
@@ -265,6 +265,9 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     public Object read(DataInput in) throws IOException {
         if (in instanceof ByteInput bytes && bytes.additions != null) {
             bytes.additions.countRecord();
+        }
+        if (since > 1) {
+            CodecWatch.beforeAddition(since);
         }
         try {
             return (Object) reader.invokeExact(in);

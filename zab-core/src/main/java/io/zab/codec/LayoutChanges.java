@@ -31,17 +31,25 @@ final class LayoutChanges {
     /** The added or deleted constants, and the deleted records. They are safe as long as no node reads a value that it lacks. */
     private final Set<String> conditional = new LinkedHashSet<>();
 
+    /** The removed components that a replicated record had gained. Their data stays, and a later addition would get it. */
+    private final Set<String> abandoned = new LinkedHashSet<>();
+
     /** The lowest version that the earlier release cannot have. */
     private final long next;
 
+    /** Whether the layouts are those of a replicated record, which applies its keys and values without decoding them. */
+    private final boolean ofMaps;
+
     LayoutChanges(LayoutNode before, LayoutNode now) {
         next = before.highestVersion() + 1L;
+        ofMaps = now.label().equals(LayoutNode.MAPS);
         compare(now.typeName(), before, now);
     }
 
     /** Compares only one record of two sealed interfaces. */
     LayoutChanges(LayoutNode before, LayoutNode now, String tag) {
         next = before.highestVersion() + 1L;
+        ofMaps = false;
         LayoutNode record = before.child(tag);
         if (record != null) {
             compareVariant(record, before, now);
@@ -54,6 +62,13 @@ final class LayoutChanges {
 
     List<String> misreadings() {
         return List.copyOf(misreadings);
+    }
+
+    /** Returns the changes that misread or abandon data, if each version of the earlier layout may have stored some. */
+    List<String> ofStoredData() {
+        return all.stream()
+                .filter(change -> misreadings.contains(change) || abandoned.contains(change))
+                .toList();
     }
 
     boolean canBeCorrect() {
@@ -150,8 +165,13 @@ final class LayoutChanges {
         String change = record.name() + "." + component.label() + " was removed. Restore it, and leave it unused";
         if (component.added() == 0) {
             misread(change);
-        } else {
-            all.add(change); // A replay detects an addition that it lacks, and a rollback removes one legally.
+            return;
+        }
+        all.add(
+                change); // The replay of a command detects an addition that it lacks, and a rollback removes one
+                         // legally.
+        if (ofMaps) {
+            abandoned.add(change);
         }
     }
 
@@ -175,6 +195,10 @@ final class LayoutChanges {
             misread(where + " gained @Since, but was stored without it. Remove the annotation");
         } else if (before.added() > 0 && now.added() == 0) {
             misread(where + " lost its annotation. Restore @Since(" + before.added() + ")");
+        } else if (before.added() != now.added() && !before.label().equals(now.label())) {
+            misread(where + " took the place of " + before.label() + ", and would get its data. Restore "
+                    + before.label() + " with @Since(" + before.added() + "), and append new components after it");
+            return;
         } else if (before.added() != now.added()) {
             all.add(where + " changed its version to " + now.added() + ". Restore @Since(" + before.added() + ")");
         }
@@ -202,7 +226,8 @@ final class LayoutChanges {
         if (successor == null) {
             safeIfUnused(record.name() + " with " + record.label() + " was removed from " + now.name()
                     + ". Restore it with that tag, because stored values may contain it");
-        } else if (!successor.name().equals(record.name()) && hasLeftATag(successor.name(), before, now)) {
+        } else if (!successor.name().equals(record.name())
+                && (successor.since() != record.since() || hasLeftATag(successor.name(), before, now))) {
             misread(successor.name() + " took " + record.label() + ", which belonged to " + record.name()
                     + ". Restore the tags");
         } else {
@@ -228,7 +253,8 @@ final class LayoutChanges {
             }
         }
         for (LayoutNode constant : now.children()) {
-            if (before.child(constant.label()) == null) {
+            // No node of a replicated record stops at a constant that it lacks, and none can be marked with a version.
+            if (before.child(constant.label()) == null && !ofMaps) {
                 safeIfUnused(now.name() + "." + constant.label() + " was added, and the earlier release cannot read it."
                         + " Use it only in a record or component of a new version, or once that version is active");
             }

@@ -11,10 +11,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,14 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
     private static final String INDENT = "  ";
     private static final String VERSION = "(?: since ([0-9]{1,10}))?";
     private static final Pattern LINE =
-            Pattern.compile("(tag [0-9]{1,5}|[^ :]+)" + VERSION + ": ([^ ]+)(?: ([^ ]+))??" + VERSION);
+            Pattern.compile("(?! )(.*?)" + VERSION + ": ([^ :]+)(?: (.+?))??" + VERSION, Pattern.DOTALL);
+
+    /** The characters of a name that would end its line, shift it, or be taken for another part of it. */
+    private static final Pattern AMBIGUOUS =
+            Pattern.compile("[:\\n\\r\\p{Cs}]|/(?=[0-9a-f]{4})|^ |\\p{javaWhitespace}\\z|(?<=since) (?=[0-9]+\\z)");
+
+    /** The JVM allows no slash in a name, so a text from before these escapes has none. */
+    private static final Pattern ESCAPE = Pattern.compile("/([0-9a-f]{4})");
 
     /** Describes a type that {@link RecordCodec} has accepted. */
     static LayoutNode describe(Type type) {
@@ -134,10 +143,10 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
             children.add(parse(lines, indent + INDENT));
         }
         return new LayoutNode(
-                found.group(1),
+                unescape(found.group(1)),
                 found.group(2) == null ? 0 : Integer.parseInt(found.group(2)),
                 found.group(3),
-                found.group(4) == null ? "" : found.group(4),
+                found.group(4) == null ? "" : unescape(found.group(4)),
                 found.group(5) == null ? 1 : Integer.parseInt(found.group(5)),
                 children);
     }
@@ -146,22 +155,57 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
         return new IllegalArgumentException("the layout has the malformed line \"" + line + "\"");
     }
 
+    private static String escape(String name) {
+        return AMBIGUOUS
+                .matcher(name)
+                .replaceAll(
+                        found -> "/" + HexFormat.of().toHexDigits(found.group().charAt(0)));
+    }
+
+    private static String unescape(String text) {
+        return ESCAPE.matcher(text)
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+    }
+
     String toText() {
+        return toText(LayoutNode::escape);
+    }
+
+    /** Returns whether this is what a parser makes of the other's text from zab 0.18.0 or earlier, which escaped nothing. */
+    boolean isUnescapedFormOf(LayoutNode other) {
+        try {
+            return equals(parse(other.toText(UnaryOperator.identity())));
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    private String toText(UnaryOperator<String> names) {
         StringBuilder text = new StringBuilder();
-        appendTo(text, "");
+        appendTo(text, "", names);
         return text.toString();
     }
 
-    private void appendTo(StringBuilder text, String indent) {
+    private void appendTo(StringBuilder text, String indent, UnaryOperator<String> names) {
         text.append(indent)
-                .append(label)
+                .append(names.apply(label))
                 .append(added == 0 ? "" : " since " + added)
                 .append(": ")
                 .append(kind)
-                .append(name.isEmpty() ? "" : " " + name)
+                .append(name.isEmpty() ? "" : " " + names.apply(name))
                 .append(since == 1 ? "" : " since " + since)
                 .append('\n');
-        children.forEach(child -> child.appendTo(text, indent + INDENT));
+        children.forEach(child -> child.appendTo(text, indent + INDENT, names));
+    }
+
+    /** Returns this type without the components and tagged records of higher versions. */
+    LayoutNode upTo(int version) {
+        List<LayoutNode> kept = children.stream()
+                .filter(child -> (kind.equals(SEALED) ? child.since : child.added) <= version)
+                .map(child -> child.upTo(version))
+                .toList();
+        return new LayoutNode(label, added, kind, name, since, kept);
     }
 
     /** Returns the type as source code names it. */

@@ -157,7 +157,7 @@ public final class ZabAutoConfiguration {
         for (Class<?> type : List.of(Replicated.class, Mount.class, StateMachine.class, Transport.class)) {
             for (String name : beans.getBeanNamesForType(type)) {
                 values.report("The " + type.getSimpleName() + " bean \"" + name + "\" needs a node, but " + Key.SERVERS
-                        + " starts a client. Remove the bean, or run an observer");
+                        + " starts a client. Remove the bean, or let the voters run your application too");
             }
         }
         return TestHint.onFailure(

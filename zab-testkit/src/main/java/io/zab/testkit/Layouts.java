@@ -23,7 +23,7 @@ public final class Layouts {
     private static final String HEADER = "# Layouts.assertCompatible maintains this file. Commit it with your code.\n";
 
     /** Every update changes this line, so the updates of two branches conflict. Files of 0.7.0 lack it. */
-    private static final Pattern CHECKSUM = Pattern.compile("# Checksum ([0-9a-f]{8})");
+    private static final Pattern CHECKSUM = Pattern.compile("(?m)^# Checksum ([0-9a-f]{8})");
 
     private Layouts() {}
 
@@ -45,7 +45,10 @@ public final class Layouts {
         assertCompatible(layout, file);
     }
 
-    /** Like {@link #assertCompatible(Codec, Path)}, for the maps, keys and values of a replicated record. */
+    /**
+     * Like {@link #assertCompatible(Codec, Path)}, for the maps, keys and values of a replicated record. It also accepts a
+     * new enum constant. Store that only once all nodes have it, because an older node cannot read such an entry.
+     */
     public static void assertCompatible(Replicated<?> record, Path file) {
         assertCompatible(RecordSchema.of(record.type()).layout(), file);
     }

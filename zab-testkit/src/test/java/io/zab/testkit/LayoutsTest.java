@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.Replicated;
 import io.zab.Since;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,21 @@ class LayoutsTest {
 
     record Third(
             String key, @Since(2) String note, @Since(2) int rank) {}
+
+    record Tenants(Map<String, Status> status) {
+        enum Status {
+            ACTIVE
+        }
+    }
+
+    record TrialTenants(Map<String, Status> status) {
+        enum Status {
+            ACTIVE,
+            TRIAL
+        }
+    }
+
+    record RetypedTenants(Map<Long, TrialTenants.Status> status) {}
 
     private Path file;
 
@@ -49,6 +66,33 @@ class LayoutsTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("Unmarked.note", "@Since(2) String note", file.toString());
         assertThat(file).hasContent(before);
+    }
+
+    @Test
+    void replicatedRecordMayGainAConstantWhichIsThenProtected() {
+        Path tenants = file.resolveSibling("tenants.txt");
+        assertThatThrownBy(() -> checkRecord(Tenants.class, tenants)).hasMessageContaining("Commit it");
+        assertThatThrownBy(() -> checkRecord(RetypedTenants.class, tenants))
+                .hasMessageContaining("changed from String to long")
+                .hasMessageNotContaining("TRIAL");
+
+        checkRecord(TrialTenants.class, tenants);
+
+        assertThatThrownBy(() -> checkRecord(Tenants.class, tenants)).hasMessageContaining("Status.TRIAL was removed");
+    }
+
+    private static void checkRecord(Class<? extends Record> type, Path file) {
+        Layouts.assertCompatible(Replicated.of(1, "tenants", type), file);
+    }
+
+    @Test
+    void codecMayNotGainAConstantBecauseAnOlderNodeWouldStop() {
+        Path tenants = file.resolveSibling("tenants.txt");
+        assertThatThrownBy(() -> Layouts.assertCompatible(Codec.records(Tenants.class), tenants))
+                .hasMessageContaining("Commit it");
+
+        assertThatThrownBy(() -> Layouts.assertCompatible(Codec.records(TrialTenants.class), tenants))
+                .hasMessageContaining("Status.TRIAL was added");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.zab.codec.CodecLayout;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Note;
-import io.zab.runtime.mount.LayoutFiles;
+import io.zab.runtime.mount.MountLayouts;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.NodeLog;
@@ -49,8 +49,10 @@ public final class LayoutGuard {
 
     private record Own(String label, CodecLayout layout, ByteBuffer compressed) {}
 
-    /** @param misreadings the changes that give some command another meaning */
+    /** @param misreadings the changes, if they give some command of an active version another meaning */
     private record Theirs(long link, CodecLayout layout, List<String> misreadings) {}
+
+    private record EmptyNode(FatalErrorHandler errors, MountLayouts layouts) {}
 
     private final Map<Integer, Own> own = new TreeMap<>();
 
@@ -60,9 +62,13 @@ public final class LayoutGuard {
     /** The latest link on which each peer has sent all its layouts. */
     private final Map<PeerId, Long> links = new HashMap<>();
 
+    /** For each peer, the mounts whose layouts it has sent, each with the latest link. */
+    private final Map<PeerId, Map<Integer, Long>> stated = new HashMap<>();
+
+    private final Map<Integer, Integer> activeVersions = new HashMap<>();
     private final PeerId self;
     private final NodeLog log;
-    private @Nullable FatalErrorHandler emptyNode;
+    private @Nullable EmptyNode emptyNode;
 
     public LayoutGuard(PeerId self, List<MountSpec> mounts, NodeLog log) {
         this.self = self;
@@ -75,13 +81,16 @@ public final class LayoutGuard {
     }
 
     /** For a node that starts without a log: no layout file describes the commands that it will copy. */
-    public void guardFirstCopy(FatalErrorHandler node) {
-        emptyNode = node;
+    public void guardFirstCopy(FatalErrorHandler errors, MountLayouts layouts) {
+        emptyNode = new EmptyNode(errors, layouts);
     }
 
-    /** Stops an empty node that would misread its leader's log. Once it has copied a log, a later leader may differ. */
+    /**
+     * Stops an empty node that would misread its leader's log, and has the leader's higher versions checked at their activation.
+     * Once the node has copied a log, a later leader may differ.
+     */
     public void checkFirstLeader(PeerStatus status) {
-        FatalErrorHandler node = emptyNode;
+        EmptyNode node = emptyNode;
         PeerId leader = status.leader();
         if (node == null || leader == null) {
             return;
@@ -92,13 +101,16 @@ public final class LayoutGuard {
         differing.forEach((mount, peers) -> {
             Theirs theirs = peers.get(leader);
             if (theirs != null && !theirs.misreadings().isEmpty()) {
-                node.stop(
-                        Reason.STATE_MACHINE_FAILED,
-                        "this node would misread the commands of "
-                                + Objects.requireNonNull(own.get(mount)).label()
-                                + " in the log of its leader. " + describe(leader, theirs.misreadings())
-                                + ". If the change is correct, deploy it to all voters first",
-                        null);
+                node.errors()
+                        .stop(
+                                Reason.STATE_MACHINE_FAILED,
+                                "this node would misread the commands of "
+                                        + Objects.requireNonNull(own.get(mount)).label()
+                                        + " in the log of its leader. " + describe(leader, theirs.misreadings())
+                                        + ". If the change is correct, deploy it to all voters first",
+                                null);
+            } else if (theirs != null) {
+                node.layouts().expect(mount, theirs.layout());
             }
         });
     }
@@ -115,11 +127,13 @@ public final class LayoutGuard {
     /** Receives notes of every kind, since a peer that has returned with another codec may send no layouts. */
     public void onNote(PeerId from, long link, Note note) {
         if (note instanceof Note.Layout layout) {
+            stated.computeIfAbsent(from, _ -> new HashMap<>()).put(layout.mount(), link);
             learn(from, link, layout);
             return;
         }
         Long previous = links.put(from, link);
         if (previous == null || previous != link) {
+            stated.computeIfAbsent(from, _ -> new HashMap<>()).values().removeIf(each -> each != link);
             forget(from, (_, theirs) -> theirs.link() != link);
         }
     }
@@ -139,16 +153,31 @@ public final class LayoutGuard {
                         .filter(layout::equals)
                         .findAny()
                         .orElse(layout);
-                peers.put(from, new Theirs(link, shared, LayoutFiles.misreadings(layout, mine.layout())));
+                peers.put(from, compare(note.mount(), link, shared));
             }
         } catch (IOException | IllegalArgumentException e) {
             log.debug("ignored an unreadable layout of peer {}: {}", from, e.toString());
         }
     }
 
+    private Theirs compare(int mount, long link, CodecLayout theirs) {
+        CodecLayout mine = Objects.requireNonNull(own.get(mount)).layout();
+        return new Theirs(link, theirs, mine.conflictsWith(theirs, activeVersions.getOrDefault(mount, 1)));
+    }
+
+    /** Call it before the commands of this version may pass. */
+    public void onActive(int mount, int version) {
+        activeVersions.put(mount, version);
+        SortedMap<PeerId, Theirs> peers = differing.get(mount);
+        if (peers != null) {
+            peers.replaceAll((_, theirs) -> compare(mount, theirs.link(), theirs.layout()));
+        }
+    }
+
     public void onLinkDown(PeerId peer, PeerMembers members) {
         if (!members.voters().contains(peer)) {
             links.remove(peer);
+            stated.remove(peer);
             forget(peer, (_, _) -> true);
         }
     }
@@ -166,6 +195,29 @@ public final class LayoutGuard {
 
     boolean guards(int mount) {
         return own.containsKey(mount);
+    }
+
+    /**
+     * Returns why this observer's updates of an inactive record must fail, or null. They wait instead as soon as one voter has the
+     * record, because a rollout may be about to end. A layout too large for a note proves nothing.
+     */
+    @Nullable
+    String refusalOfUnknownRecord(int mount, PeerStatus status) {
+        Own mine = own.get(mount);
+        boolean unknown = mine != null
+                && mine.layout().isOfReplicatedRecord()
+                && mine.compressed().remaining() <= NOTE_BYTES_MAX
+                && !activeVersions.containsKey(mount)
+                && status.ready()
+                && status.members().observers().contains(self)
+                && links.containsKey(status.leader())
+                && status.members().voters().stream()
+                        .noneMatch(voter -> stated.getOrDefault(voter, Map.of()).containsKey(mount));
+        return unknown
+                ? "this node is an observer, and the voters run without the record of "
+                        + Objects.requireNonNull(mine).label()
+                        + ". Mount it on every voter first. A zab server cannot have a record"
+                : null;
     }
 
     /** Returns whether some peer cannot read the command correctly, while a voter's layouts have not all arrived yet. */

@@ -246,6 +246,7 @@ public final class MountGate {
         for (ArrayDeque<PendingProposal<?>> queue : held.values()) {
             if (checkDeadlines) {
                 queue.removeIf(this::refuseIfHeldBack);
+                queue.removeIf(this::refuseIfVotersLackRecord);
                 int needed =
                         queue.stream().mapToInt(PendingProposal::since).max().orElse(1);
                 queue.removeIf(expiry(now, proposal -> describeMissing(proposal, needed)));
@@ -267,6 +268,12 @@ public final class MountGate {
             return false;
         }
         return refuse(proposal, () -> new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
+    }
+
+    private boolean refuseIfVotersLackRecord(PendingProposal<?> proposal) {
+        String refusal = layouts.refusalOfUnknownRecord(proposal.mount(), board.peer());
+        return refusal != null
+                && refuse(proposal, () -> new NotAppliedException(RequestExceptions.NOT_APPLIED + refusal));
     }
 
     private String describeMissing(PendingProposal<?> proposal, int neededByQueue) {

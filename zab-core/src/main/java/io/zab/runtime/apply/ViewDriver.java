@@ -59,6 +59,7 @@ public final class ViewDriver implements ApplyControl.Driver {
     @Override
     public boolean owesSnapshot() {
         return policy.hasShrunk()
+                || runner.machines().snapshotLacksLayouts()
                 || (runner.database().owesCheckpoint() && runner.machines().takesCheckpoints());
     }
 
@@ -84,6 +85,9 @@ public final class ViewDriver implements ApplyControl.Driver {
             case EXPORT -> List.of(exports.capture(header, job));
             default -> List.of(snapshots.capture(header, job));
         };
+        if (kind == Kind.SNAPSHOT) {
+            runner.machines().onOwnSnapshot();
+        }
         if (!jobs.isClosed()) {
             jobs.start(kind, capture, () -> {});
         }

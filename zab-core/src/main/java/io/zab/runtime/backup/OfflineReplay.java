@@ -10,6 +10,7 @@ import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.apply.SnapshotRestore;
 import io.zab.runtime.mount.LayoutFiles;
+import io.zab.runtime.mount.MountLayouts;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.OldLayoutFiles;
@@ -123,7 +124,9 @@ final class OfflineReplay implements AutoCloseable {
         StoredHistory history = start.history();
         SnapshotHeader header = history.snapshot();
         Place base = header == null ? Place.NONE : header.place();
-        machines.useLayoutFiles(new OldLayoutFiles(history.disk(), LOG::warn));
+        machines.useLayoutFiles(
+                new MountLayouts(new LayoutFiles(history.disk(), LOG::warn), machines.mounts(), true, _ -> {}),
+                new OldLayoutFiles(history.disk(), LOG::warn));
         history.readSnapshot((format, state) -> restore(base.zxid(), format, state::open));
         machines.database().endRestore(base);
         if (start.missed() != null) {

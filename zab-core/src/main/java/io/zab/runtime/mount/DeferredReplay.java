@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -86,13 +87,13 @@ public final class DeferredReplay {
             base.skipRest();
         }
         StoredLayouts layouts = readLayouts(again);
-        BitSet checked = new BitSet();
+        Map<Integer, Integer> checkedVersions = new HashMap<>();
         for (int mount = in.readInt(); mount != END; mount = in.readInt()) {
             Transaction transaction = readTransaction(in);
             MountSpec reader = machines.activeMount(mount);
-            if (reader != null && !checked.get(mount)) {
-                checked.set(mount);
-                Optional<String> refusal = layouts.refusalOfCommands(reader);
+            Integer version = machines.activeVersion(mount);
+            if (reader != null && !version.equals(checkedVersions.put(mount, version))) {
+                Optional<String> refusal = layouts.refusalOfCommands(reader, version);
                 if (refusal.isPresent()) {
                     throw new IOException(refusal.get());
                 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the layout of each mount's commands from one start to the next. A file that cannot be used fails no start. */
+/** Reads and writes the {@link LayoutFile} of each mount. A file that cannot be used fails no start. */
 public final class LayoutFiles {
     private static final String PREFIX = "layout-";
     private static final int BYTES_MAX = 4 << 20;
@@ -25,48 +25,72 @@ public final class LayoutFiles {
         this.warnings = warnings;
     }
 
-    /**
-     * Returns the changes that give a command of one release another meaning in the other. A correct upgrade has none, and
-     * neither has its rollback.
-     */
+    /** Returns the changes that give a value of one release another meaning in the other. */
     public static List<String> misreadings(CodecLayout from, CodecLayout to) {
-        return from.canFollow(to) ? List.of() : to.misreadingsOf(from);
+        return to.conflictsWith(from, Integer.MAX_VALUE);
     }
 
     /**
-     * Returns why these mounts must not read the directory's log, or null. It changes no file.
+     * Returns why these mounts must not read the directory's log, or null. It changes no file, and covers the versions that the
+     * node has seen active. {@link MountLayouts} checks any other at its activation.
      *
      * @param remedy what to do if the change is a mistake
      */
     public @Nullable String refusal(List<MountSpec> mounts, String remedy) {
         for (MountSpec mount : mounts) {
-            CodecLayout layout = CodecLayout.of(mount.codec()).orElse(null);
-            CodecLayout previous = layout == null ? null : readIfPossible(nameOf(mount));
-            List<String> changes = layout == null || previous == null ? List.of() : misreadings(previous, layout);
-            if (!changes.isEmpty()) {
-                return "the commands of " + mount.descriptor().label() + " have changed since an earlier start, so this"
-                        + " release would misread those in the log. The data is unchanged. " + remedy + ". "
-                        + String.join(". ", changes) + ". If this release is the correct one, delete the file "
-                        + nameOf(mount) + " in " + disk.describe();
+            LayoutFile file = CodecLayout.of(mount.codec()).isPresent() ? read(mount.id()) : null;
+            String refusal =
+                    file == null || file.active() == 0 ? null : refusal(mount, file.layout(), file.active(), remedy);
+            if (refusal != null) {
+                return refusal;
             }
         }
         return null;
     }
 
-    /**
-     * Stores the layouts for the next start, and returns the task that deletes the files which are new. Run it if this release
-     * cannot restore the snapshot. Otherwise the first release to try a restored backup would lock out the one that wrote it.
-     */
-    public Runnable storeAll(List<MountSpec> mounts) {
-        List<String> added = mounts.stream()
-                .map(LayoutFiles::nameOf)
-                .filter(name -> readIfPossible(name) == null)
-                .toList();
-        mounts.forEach(this::store);
-        return () -> added.forEach(this::delete);
+    @Nullable
+    String refusal(MountSpec mount, CodecLayout writer, int activeVersion, String remedy) {
+        List<String> changes = CodecLayout.of(mount.codec()).orElseThrow().misreadingsOfData(writer, activeVersion);
+        if (changes.isEmpty()) {
+            return null;
+        }
+        return "the layout of " + mount.descriptor().label() + " has changed since its version " + activeVersion
+                + " became active, so this release would misread the log. The data is unchanged. " + remedy + ". "
+                + String.join(". ", changes) + ". If this release is the correct one, delete the file "
+                + nameOf(mount.id()) + " in " + disk.describe();
     }
 
-    private void delete(String name) {
+    /** Returns null if the mount's file is missing, malformed or unreadable. */
+    @Nullable
+    LayoutFile read(int mount) {
+        try {
+            return LayoutFile.parse(readText(nameOf(mount)));
+        } catch (IOException e) {
+            warnOfError(nameOf(mount), e);
+            return null;
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    void write(int mount, LayoutFile content) {
+        String name = nameOf(mount);
+        String temporary = name + ".tmp";
+        try {
+            try (DiskFile file = disk.open(temporary, true)) {
+                file.setSize(0);
+                file.write(0, ByteBuffer.wrap(content.toText().getBytes(UTF_8)));
+                file.sync();
+            }
+            disk.rename(temporary, name);
+            disk.syncDirectory("");
+        } catch (IOException e) {
+            warnOfError(name, e);
+        }
+    }
+
+    void delete(int mount) {
+        String name = nameOf(mount);
         try {
             if (disk.exists(name)) {
                 disk.delete(name);
@@ -76,58 +100,33 @@ public final class LayoutFiles {
         }
     }
 
-    /** Stores the mount's layout for the next start. */
-    public void store(MountSpec mount) {
-        String name = nameOf(mount);
-        CodecLayout layout = CodecLayout.of(mount.codec()).orElse(null);
-        try {
-            if (layout == null) {
-                delete(name); // It would be outdated when the mount next has a record codec.
-            } else if (!layout.equals(read(name))) {
-                write(name, layout.toString());
-            }
-        } catch (IOException e) {
-            warnOfError(name, e);
-        }
-    }
-
-    /** Returns the stored layouts of all mounts' commands. */
+    /** Returns the layouts that the commands in the log can have: for each mount the announced one, and the active one. */
     StoredLayouts readAll() throws IOException {
         List<StoredLayouts.Entry> entries = new ArrayList<>();
         for (String name : disk.list("")) {
-            CodecLayout layout = name.matches(PREFIX + "\\d{1,5}") ? readIfPossible(name) : null;
-            if (layout != null) {
-                entries.add(new StoredLayouts.Entry(Integer.parseInt(name.substring(PREFIX.length())), "", layout));
+            if (!name.matches(PREFIX + "\\d{1,5}")) {
+                continue;
+            }
+            int mount = Integer.parseInt(name.substring(PREFIX.length()));
+            LayoutFile file = read(mount);
+            CodecLayout announced = file == null ? null : file.announced();
+            if (announced != null) {
+                entries.add(new StoredLayouts.Entry(mount, "", announced));
+            }
+            if (file != null && file.active() > 0) {
+                entries.add(new StoredLayouts.Entry(mount, "", file.layout().upTo(file.active())));
             }
         }
         return new StoredLayouts(entries);
     }
 
-    static String nameOf(MountSpec mount) {
-        return PREFIX + mount.id();
-    }
-
-    private @Nullable CodecLayout readIfPossible(String name) {
-        try {
-            return read(name);
-        } catch (IOException e) {
-            warnOfError(name, e);
-            return null;
-        }
+    static String nameOf(int mount) {
+        return PREFIX + mount;
     }
 
     void warnOfError(String name, IOException e) {
         warnings.accept("cannot use the file " + name + " in " + disk.describe() + ": " + e
                 + ". Check the disk and its free space, or a changed layout may go unnoticed");
-    }
-
-    /** Returns null if the file is missing or malformed. */
-    private @Nullable CodecLayout read(String name) throws IOException {
-        try {
-            return CodecLayout.parse(readText(name));
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
     }
 
     /** Returns an empty text if the file is missing. */
@@ -140,16 +139,5 @@ public final class LayoutFiles {
             file.read(0, bytes);
             return new String(bytes.array(), 0, bytes.position(), UTF_8);
         }
-    }
-
-    void write(String name, String text) throws IOException {
-        String temporary = name + ".tmp";
-        try (DiskFile file = disk.open(temporary, true)) {
-            file.setSize(0);
-            file.write(0, ByteBuffer.wrap(text.getBytes(UTF_8)));
-            file.sync();
-        }
-        disk.rename(temporary, name);
-        disk.syncDirectory("");
     }
 }

@@ -64,7 +64,9 @@ public final class MountTable {
     private BiFunction<Integer, Snapshot, Snapshot> watcher = (_, view) -> view;
     private boolean inApply;
     private @Nullable OldLayoutFiles layoutFiles;
-    private Runnable onFailedRestore = () -> {};
+    private @Nullable MountLayouts mountLayouts;
+    private boolean inStoredRestore;
+    private boolean snapshotLacksLayouts;
 
     /** While {@link #restoreStored} runs, the layouts for a snapshot that does not end with any. */
     private SnapshotLayouts.Source layoutsInFile = _ -> StoredLayouts.NONE;
@@ -87,14 +89,24 @@ public final class MountTable {
         databaseMount = opened.mount();
     }
 
-    /** Call this before the first restore from a data directory. */
-    public void useLayoutFiles(OldLayoutFiles files) {
-        layoutFiles = files;
+    /** Call this before the first restore or transaction from a data directory. */
+    public void useLayoutFiles(MountLayouts ofCommands, OldLayoutFiles ofSnapshots) {
+        mountLayouts = ofCommands;
+        layoutFiles = ofSnapshots;
     }
 
-    /** Sets the task that runs before {@link #restoreStored} throws, if no earlier command has been applied. */
-    public void onFailedRestore(Runnable task) {
-        onFailedRestore = task;
+    public List<MountSpec> mounts() {
+        return List.copyOf(mounts.values());
+    }
+
+    /** Returns whether a record codec has read the stored snapshot, which has no layouts to check the next release against. */
+    public boolean snapshotLacksLayouts() {
+        return snapshotLacksLayouts;
+    }
+
+    /** The node has begun a snapshot that will replace the stored one. */
+    public void onOwnSnapshot() {
+        snapshotLacksLayouts = false;
     }
 
     public MountedDatabase database() {
@@ -155,6 +167,9 @@ public final class MountTable {
         MountVersion wanted = MountVersion.decode(transaction.payload());
         MountVersion before = active.get(wanted.id());
         MountSpec mount = activate(wanted);
+        if (!inStoredRestore) {
+            recordActiveVersions();
+        }
         if (mount != null
                 && mount.machine() instanceof VersionedSchema schema
                 && (before == null || before.version() < wanted.version())
@@ -260,10 +275,33 @@ public final class MountTable {
         }
         MountVersion before = active.get(wanted.id());
         if (before == null || before.version() < wanted.version()) {
+            requireSameLayout(mount, wanted.version());
             active.put(wanted.id(), wanted);
             onActive.accept(wanted);
         }
         return mount;
+    }
+
+    private void requireSameLayout(MountSpec mount, int version) {
+        String refusal = mountLayouts == null
+                ? null
+                : mountLayouts.refusal(mount, version, "Use the release that activated that version");
+        if (refusal != null) {
+            throw new StateMachineFailure(refusal, new IllegalStateException(refusal));
+        }
+    }
+
+    private void recordActiveVersions() {
+        MountLayouts layouts = mountLayouts;
+        if (layouts != null) {
+            active.forEach((id, version) -> layouts.onActive(id, version.version()));
+        }
+    }
+
+    /** Returns 0 if no version is active. */
+    int activeVersion(int id) {
+        MountVersion version = active.get(id);
+        return version == null ? 0 : version.version();
     }
 
     static StateMachineFailure mismatch(String what) {
@@ -442,15 +480,16 @@ public final class MountTable {
             throws IOException {
         OldLayoutFiles files = layoutFiles;
         layoutsInFile = mount -> files == null ? StoredLayouts.NONE : files.load(zxid, again, mount);
-        Runnable onFailure = applied.isEmpty() ? onFailedRestore : () -> {};
+        inStoredRestore = true;
+        snapshotLacksLayouts = false;
         try {
             restore(format, in, again);
-        } catch (IOException | RuntimeException e) {
-            onFailure.run();
-            throw e;
         } finally {
+            inStoredRestore = false;
             layoutsInFile = _ -> StoredLayouts.NONE;
         }
+        // Only now, or a release that cannot restore a backup would lock out the one that wrote it.
+        recordActiveVersions();
     }
 
     /** Returns the mount that would apply a command with this id now, if any. */
@@ -544,8 +583,10 @@ public final class MountTable {
     private void restoreApplication(
             String writer, InputStream state, SnapshotSection.Source again, SnapshotLayouts.Source layouts)
             throws IOException {
-        WholeRestore.Target target = new SnapshotLayouts(0, layouts).watchRestore(application.machine::restore);
+        SnapshotLayouts check = new SnapshotLayouts(0, layouts);
+        WholeRestore.Target target = check.watchRestore(application.machine::restore);
         application.restore(writer, state, again, () -> WholeRestore.run(target, state, retry(0, again)));
+        snapshotLacksLayouts |= inStoredRestore && check.hasReadUnchecked();
     }
 
     private WholeRestore.Again retry(int id, SnapshotSection.Source again) {
@@ -568,7 +609,11 @@ public final class MountTable {
             section.skipRest();
             return;
         }
-        WholeRestore.Target target = new SnapshotLayouts(version.id(), layouts).watchRestore(mount.machine()::restore);
+        SnapshotLayouts check = new SnapshotLayouts(version.id(), layouts);
+        WholeRestore.Target target = check.watchRestore(
+                mount.machine() instanceof VersionedRestore machine
+                        ? in -> machine.restore(in, version.version())
+                        : mount.machine()::restore);
         long unread;
         try {
             unread = WholeRestore.run(target, section, retry(version.id(), again));
@@ -578,5 +623,6 @@ public final class MountTable {
         if (unread > 0) {
             throw RestoreFailures.unread(version.label(), unread);
         }
+        snapshotLacksLayouts |= inStoredRestore && check.hasReadUnchecked();
     }
 }

@@ -4,8 +4,10 @@ import io.zab.Snapshot;
 import io.zab.codec.CodecWatch;
 import io.zab.storage.WholeRestore;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -19,10 +21,14 @@ final class SnapshotLayouts extends CodecWatch {
     }
 
     private final Set<Class<?>> written = new HashSet<>();
-    private final Set<Class<?>> accepted = new HashSet<>();
+
+    /** For each class, the highest version whose parts this release reads correctly. */
+    private final Map<Class<?>, Integer> accepted = new HashMap<>();
+
     private final int mount;
     private final Source source;
     private @Nullable StoredLayouts stored;
+    private @Nullable Class<?> reading;
 
     /** Creates one that accepts every read. */
     SnapshotLayouts(int mount) {
@@ -85,17 +91,30 @@ final class SnapshotLayouts extends CodecWatch {
 
     @Override
     protected void onRead(Class<?> type) throws IOException {
+        reading = type;
+        onAddition(1);
+    }
+
+    /** A state may number its versions apart from the mount's, so only stored bytes prove that a version was in use. */
+    @Override
+    protected void onAddition(int since) throws IOException {
+        Class<?> type = reading;
         // A restore that converts old values may read back the new ones that it has encoded.
-        if (written.contains(type) || accepted.contains(type)) {
+        if (type == null || written.contains(type) || accepted.getOrDefault(type, 0) >= since) {
             return;
         }
         if (stored == null) {
             stored = source.load(mount);
         }
-        Optional<String> refusal = stored.refusal(mount, type);
+        Optional<String> refusal = stored.refusal(mount, type, since);
         if (refusal.isPresent()) {
             throw new IOException(refusal.get());
         }
-        accepted.add(type);
+        accepted.put(type, since);
+    }
+
+    /** Returns whether a record codec has read a snapshot that has no layouts. */
+    boolean hasReadUnchecked() {
+        return stored != null && stored.isEmpty();
     }
 }

@@ -63,8 +63,8 @@ record StoredLayouts(List<Entry> entries) {
         return new StoredLayouts(entries);
     }
 
-    /** Returns why the mount's {@code restore} must not read with the codec of this class. */
-    Optional<String> refusal(int mount, Class<?> type) {
+    /** Returns why the mount's {@code restore} must not read the parts of this class that have at most this version. */
+    Optional<String> refusal(int mount, Class<?> type, int version) {
         List<Entry> stored =
                 entries.stream().filter(entry -> entry.mount() == mount).toList();
         CodecLayout now = layoutOf(type);
@@ -79,24 +79,24 @@ record StoredLayouts(List<Entry> entries) {
         return stored.stream()
                 .filter(entry -> entry.type().equals(type.getName()))
                 .findFirst()
-                .flatMap(entry -> refusal(change, override, entry.layout(), now));
+                .flatMap(entry -> refusal(change, override, now.conflictsWith(entry.layout(), version)));
     }
 
-    /** Returns why the mount must not decode the commands that follow the snapshot in a salvaged backup. */
-    Optional<String> refusalOfCommands(MountSpec mount) {
+    /** Returns why the mount must not decode the commands of this version that follow the snapshot in a salvaged backup. */
+    Optional<String> refusalOfCommands(MountSpec mount, int version) {
         String change = "the commands of " + mount.descriptor().label()
                 + " have changed since the salvaged log was written, so this release would misread them";
-        String override =
-                "delete the file " + LayoutFiles.nameOf(mount) + " in the salvaged directory, and salvage it again";
+        String override = "delete the file " + LayoutFiles.nameOf(mount.id())
+                + " in the salvaged directory, and salvage it again";
         return CodecLayout.of(mount.codec())
                 .flatMap(now -> entries.stream()
                         .filter(entry -> entry.mount() == mount.id())
-                        .findFirst()
-                        .flatMap(entry -> refusal(change, override, entry.layout(), now)));
+                        .flatMap(entry ->
+                                refusal(change, override, now.misreadingsOfData(entry.layout(), version)).stream())
+                        .findFirst());
     }
 
-    private static Optional<String> refusal(String change, String override, CodecLayout before, CodecLayout now) {
-        List<String> misreadings = LayoutFiles.misreadings(before, now);
+    private static Optional<String> refusal(String change, String override, List<String> misreadings) {
         return misreadings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(change + ". Use the release that wrote the data. " + String.join(". ", misreadings)

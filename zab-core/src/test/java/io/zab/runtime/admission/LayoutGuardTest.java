@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.MountListener;
 import io.zab.PeerId;
+import io.zab.Since;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
@@ -26,6 +27,10 @@ class LayoutGuardTest {
     record Old(long amount) {}
 
     record Longer(long amount, long fee) {}
+
+    record Taxed(long amount, @Since(2) long tax) {}
+
+    record Discounted(long amount, @Since(3) long discount) {}
 
     private static final class Stateless implements TypedStateMachine<Object, Object> {
         @Override
@@ -94,6 +99,21 @@ class LayoutGuardTest {
             guard.onNote(THIRD, 3, note);
             assertThat(guard.refusal(2, command, MEMBERS)).contains("peers [2, 3]");
         }
+    }
+
+    @Test
+    void commandIsRefusedOnlyOnceTheVersionThatAQuorumWouldMisreadIsActive() throws IOException {
+        LayoutGuard canary = guardOf(Taxed.class);
+        for (PeerId peer : List.of(SECOND, THIRD)) {
+            notesOf(Discounted.class).forEach(note -> canary.onNote(peer, 1, note));
+        }
+        ByteBuffer payment = ByteBuffer.wrap(Codec.records(Taxed.class).encode(new Taxed(1, 0)));
+
+        canary.onActive(2, 1);
+        assertThat(canary.refusal(2, payment, MEMBERS)).isNull();
+
+        canary.onActive(2, 2);
+        assertThat(canary.refusal(2, payment, MEMBERS)).contains("would misread", "took the place");
     }
 
     @Test

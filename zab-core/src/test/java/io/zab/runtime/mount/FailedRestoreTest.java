@@ -48,13 +48,21 @@ class FailedRestoreTest {
         }
     }
 
-    private final LayoutFiles files = new LayoutFiles(new InMemoryDisk(), _ -> {});
+    private final InMemoryDisk disk = new InMemoryDisk();
+    private final LayoutFiles files = new LayoutFiles(disk, _ -> {});
     private final List<MountSpec> mounts = release(Deposit.class);
     private final MountTable table = new MountTable(null, mounts, _ -> {});
 
+    private final MountLayouts layouts = new MountLayouts(files, mounts, true, this::store);
+
+    private void store(int mount) {
+        layouts.store(mount);
+    }
+
     @BeforeEach
     void start() {
-        table.onFailedRestore(files.storeAll(mounts));
+        layouts.storeAll(mounts);
+        table.useLayoutFiles(layouts, new OldLayoutFiles(disk, _ -> {}));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.zab.runtime.mount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.codec.CodecLayout;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,8 +28,12 @@ class LayoutFilesTest {
     void reusedNameBesideAnAddedOrDeletedChoiceIsMisreadInNeitherDirection(String records, String constants) {
         CodecLayout second = layout(records, constants);
 
-        assertThat(LayoutFiles.misreadings(FIRST, second)).isEmpty();
-        assertThat(LayoutFiles.misreadings(second, FIRST)).isEmpty();
+        for (int active = 1; active <= 2; active++) {
+            assertThat(second.misreadingsOfData(FIRST, active)).isEmpty();
+            assertThat(FIRST.misreadingsOfData(second, active)).isEmpty();
+            assertThat(second.conflictsWith(FIRST, active)).isEmpty();
+            assertThat(FIRST.conflictsWith(second, active)).isEmpty();
+        }
     }
 
     @ParameterizedTest
@@ -40,6 +45,45 @@ class LayoutFilesTest {
     void addedConstantHidesNoMisreading(String records, String change) {
         CodecLayout second = layout(records, "ECONOMY: constant/      FIRST: constant/      PREMIUM");
 
-        assertThat(LayoutFiles.misreadings(FIRST, second)).anyMatch(it -> it.contains(change));
+        assertThat(second.misreadingsOfData(FIRST, 1)).anyMatch(it -> it.contains(change));
+    }
+
+    private static CodecLayout orderWith(String component) {
+        return CodecLayout.parse("value: record Order\n  id: long\n  " + component);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            admin since 3: boolean   | true
+            banned since 2: String   | true
+            blocked since 2: boolean | false
+            banned since 3: boolean  | false
+            ''                       | false
+            """)
+    void addedComponentOfACommandIsComparedOnlyOnceItsVersionIsActive(String successor, boolean misread) {
+        CodecLayout before = orderWith("banned since 2: boolean");
+        CodecLayout now = orderWith(successor);
+
+        assertThat(now.misreadingsOfData(before, 1)).isEmpty();
+        assertThat(now.conflictsWith(before, 1)).isEmpty();
+        assertThat(now.misreadingsOfData(before, 2)).hasSize(misread ? 1 : 0);
+        assertThat(now.conflictsWith(before, 2)).hasSize(misread ? 1 : 0);
+        assertThat(before.conflictsWith(now, 2)).hasSize(misread ? 1 : 0);
+    }
+
+    @Test
+    void fileHasTheAnnouncedLayoutFirstAndTheOtherInComments() {
+        var file = new LayoutFile(orderWith(""), 1, orderWith("note since 2: String"));
+
+        assertThat(file.toText()).isEqualTo("""
+                value: record Order
+                  id: long
+                  note since 2: String
+                # active 1
+                #> value: record Order
+                #>   id: long
+                """);
+        assertThat(LayoutFile.parse(file.toText())).isEqualTo(file);
+        assertThat(LayoutFile.parse(file.withActive(2).toText())).isEqualTo(new LayoutFile(orderWith(""), 2, null));
     }
 }

@@ -442,11 +442,66 @@ class SnapshotLayoutTest {
     }
 
     @Test
-    void snapshotWithoutLayoutsIsUnchecked() throws Exception {
+    void snapshotWithoutLayoutsIsReplacedSoThatTheNextReleaseIsChecked() throws Exception {
+        run(new PlainBank(), 20);
+        List<Path> old = snapshots(data);
+
+        try (ZabNode node = builder().mount(mountOf(1, bank(FIRST))).start()) {
+            node.awaitReady(WAIT);
+            long until = System.nanoTime() + WAIT.toNanos();
+            while (snapshots(data).stream().noneMatch(file -> isLaterSnapshot(file, old.getLast()))) {
+                assertThat(until - System.nanoTime())
+                        .as("time left for the snapshot")
+                        .isPositive();
+                node.read(() -> 0).get();
+            }
+        }
+
+        assertRefused(mountOf(1, bank(SWAPPED)));
+        assertStartTakesNoSnapshot(bank(FIRST));
+    }
+
+    @Test
+    void snapshotWithoutLayoutsStaysIfNoRecordCodecReadsIt() throws Exception {
         run(new PlainBank(), 20);
 
-        assertThat(balanceAfterStart(bank(SWAPPED))).isEqualTo(5000);
-        assertThat(balanceAfterStart(bank(FIRST))).isEqualTo(20);
+        assertStartTakesNoSnapshot(new PlainBank() {
+            @Override
+            public void restore(DataInputStream in) throws IOException {
+                balance = in.readLong();
+                in.readLong();
+            }
+        });
+    }
+
+    private void assertStartTakesNoSnapshot(Bank bank) throws Exception {
+        List<Path> before = snapshots(data);
+        var mount = mountOf(1, bank);
+        try (ZabNode _ = builder().mount(mount).start()) {
+            for (int i = 0; i < 20; i++) {
+                assertThat(mount.propose(0L).get()).isEqualTo(20);
+            }
+        }
+        assertThat(snapshots(data)).isEqualTo(before);
+    }
+
+    /** A file that is still being written has another ending. */
+    private static boolean isLaterSnapshot(Path file, Path earlier) {
+        String name = earlier.getFileName().toString();
+        return file.compareTo(earlier) > 0 && file.toString().endsWith(name.substring(name.indexOf('.')));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@io.zab.Since(3) long rebate", "@io.zab.Since(2) double fee"})
+    void addedComponentMayChangeOnlyWhileTheSnapshotHasNoValueForIt(String changed) throws Exception {
+        String next = "record State(long balance, long limit, " + changed + ") {}";
+        run(bank(EXTENDED), 20);
+        assertThat(balanceAfterStart(bank(next))).isEqualTo(20);
+
+        // This helper gives a component of any other name a value.
+        run(bank(EXTENDED.replace("fee", "charge")), 0);
+
+        assertRefused(mountOf(1, bank(next)));
     }
 
     @Test

@@ -49,10 +49,12 @@ class TypeErrorsTest {
 
             assertThat(failureOf(store.execute(all -> all.history().put("monday", all.stock()))))
                     .hasMessageContaining("stores Store.stock or one of its views as a value");
-            assertThat(failureOf(store.execute(all -> all.days().put("monday", new Day(all.stock().keySet())))))
+            assertThat(failureOf(store.execute(
+                            all -> all.days().put("monday", new Day(all.stock().keySet())))))
                     .hasMessageContaining("stores Store.stock or one of its views as a value");
 
-            store.execute(all -> all.history().put("monday", new LinkedHashMap<>(all.stock()))).join();
+            store.execute(all -> all.history().put("monday", new LinkedHashMap<>(all.stock())))
+                    .join();
             assertThat(store.read().join().history()).containsEntry("monday", Map.of("lamp", 1));
         }
     }
