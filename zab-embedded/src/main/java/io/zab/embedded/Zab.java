@@ -12,6 +12,7 @@ import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.OneRelease;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.embedded.internal.backup.ScheduledBackups;
@@ -168,6 +169,7 @@ public final class Zab implements Recipes, AutoCloseable {
 
     /** Like {@link #standalone(Path)}, and lets {@code setup} add to the node. */
     public static Zab standalone(Path directory, Consumer<ZabNodeBuilder> setup) {
+        OneRelease.require();
         return standalone(ZabNode.builder().dataDir(directory), setup);
     }
 
@@ -178,6 +180,7 @@ public final class Zab implements Recipes, AutoCloseable {
 
     /** Like {@link #inMemory()}, and lets {@code setup} add to the node. */
     public static Zab inMemory(Consumer<ZabNodeBuilder> setup) {
+        OneRelease.require();
         return standalone(ZabNode.builder().storage(Storage.inMemory()), setup);
     }
 
@@ -263,6 +266,7 @@ public final class Zab implements Recipes, AutoCloseable {
     }
 
     static Zab launch(Map<String, String> source, Consumer<ZabNodeBuilder> setup) {
+        OneRelease.require();
         Values values = new Values(Launcher.ZAB).read(source);
         ShutdownAction action = values.parse(
                         Key.SHUTDOWN_HOOK,

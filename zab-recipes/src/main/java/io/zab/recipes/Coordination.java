@@ -25,6 +25,7 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
+import io.zab.release.Releases;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -128,6 +129,7 @@ public final class Coordination implements Recipes {
 
     /** Creates the recipes for one node. */
     public static Coordination create(CoordinationOptions options) {
+        Releases.requireOne();
         RecipeMount recipes = new RecipeMount(Objects.requireNonNull(options, "options"));
         return new Coordination(recipes.engine(), recipes.mount(), Scope.NODE, new Namespace(options.namespace()));
     }
@@ -139,6 +141,7 @@ public final class Coordination implements Recipes {
      */
     @SuppressWarnings("exports")
     public static Coordination wrap(RemoteRecipes recipes) {
+        Releases.requireOne();
         Engine engine = recipes.engine();
         return new Coordination(
                 engine,

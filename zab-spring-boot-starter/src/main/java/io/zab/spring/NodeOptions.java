@@ -4,6 +4,7 @@ import io.zab.ZabNode;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.OneRelease;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.transport.Transport;
@@ -58,6 +59,7 @@ final class NodeOptions {
     }
 
     static Values values(ZabProperties properties, Binder source) {
+        OneRelease.require();
         Values values = new Values(Launcher.SPRING);
         copy("zab", properties, values);
         requireUnits(source, values);

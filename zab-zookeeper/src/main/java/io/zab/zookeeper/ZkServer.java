@@ -2,6 +2,7 @@ package io.zab.zookeeper;
 
 import io.zab.Mount;
 import io.zab.ZabException;
+import io.zab.release.Releases;
 import io.zab.zookeeper.internal.monitor.Reports;
 import io.zab.zookeeper.internal.runtime.ZkMount;
 import io.zab.zookeeper.internal.state.State;
@@ -49,6 +50,7 @@ public final class ZkServer {
 
     /** Returns a builder with ZooKeeper's defaults, and without a port. */
     public static ZkServerBuilder builder() {
+        Releases.requireOne();
         return new ZkServerBuilder();
     }
 

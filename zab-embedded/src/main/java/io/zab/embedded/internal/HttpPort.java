@@ -1,5 +1,6 @@
 package io.zab.embedded.internal;
 
+import io.zab.release.Releases;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Function;
@@ -55,16 +56,19 @@ public interface HttpPort {
         }
     }
 
+    private static Provider provider() {
+        Provider provider = ServiceLoader.load(Provider.class, Provider.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new PropertyException(Key.HTTP_ADDRESS
+                        + " is set, but io.zab:zab-http is not on the class path."
+                        + " Add that dependency, or remove the setting"));
+        Releases.requireOne(provider.getClass());
+        return provider;
+    }
+
     /** Runs {@code start} with the port that the values ask for, and closes the port if the start fails. */
     static <T> T around(Values values, Function<HttpPort, T> start) {
-        HttpPort port = !values.has(Key.HTTP_ADDRESS)
-                ? NONE
-                : ServiceLoader.load(Provider.class, Provider.class.getClassLoader())
-                        .findFirst()
-                        .orElseThrow(() -> new PropertyException(Key.HTTP_ADDRESS
-                                + " is set, but io.zab:zab-http is not on the class path."
-                                + " Add that dependency, or remove the setting"))
-                        .open(values);
+        HttpPort port = values.has(Key.HTTP_ADDRESS) ? provider().open(values) : NONE;
         try {
             return start.apply(port);
         } catch (Throwable e) {

@@ -6,6 +6,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.StartException;
+import io.zab.release.Releases;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
@@ -94,6 +95,7 @@ public final class NettyTransport implements Transport {
 
     /** Returns a builder for a transport with custom settings. */
     public static Builder builder() {
+        Releases.requireOne();
         return new Builder();
     }
 

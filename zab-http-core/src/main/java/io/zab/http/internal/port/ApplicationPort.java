@@ -6,6 +6,7 @@ import io.zab.StartException;
 import io.zab.embedded.internal.Backend;
 import io.zab.embedded.internal.HttpPort;
 import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.OneRelease;
 import io.zab.embedded.internal.PropertyException;
 import io.zab.embedded.internal.Values;
 import io.zab.embedded.internal.client.ManagedClient;
@@ -19,6 +20,7 @@ public final class ApplicationPort implements HttpPort {
     public static final class Provider implements HttpPort.Provider {
         @Override
         public HttpPort open(Values values) {
+            OneRelease.require();
             try {
                 return new ApplicationPort(new NodePort(values));
             } catch (StartException e) {
