@@ -219,11 +219,11 @@ class MixedReleasesTest {
                 case "client" -> start("zab.servers=" + freeAddress(), "zab.token=0123456789abcdef");
                 case "port" -> start("zab.servers=" + freeAddress(), "zab.token=0123456789abcdef", "zab.http.address=" + freeAddress());
                 case "builder" -> {
-                    try (NettyTransport transport = NettyTransport.builder().plaintext().build()) {
+                    try (NettyTransport transport = NettyTransport.plaintext()) {
                         ZabNode.builder().transport(transport).mount(Coordination.create().mount());
                     }
                 }
-                case "zookeeper" -> ZabNode.builder().mount(ZkServer.builder().build().mount());
+                case "zookeeper" -> ZabNode.builder().mount(ZkServer.builder().bind("127.0.0.1", 0).build().mount());
                 case "sqlite" -> ZabNode.builder().mount(Mount.of(1, "tables", 1, Codec.strings(), new Tables()));
                 default -> throw new IllegalArgumentException("Unknown program: " + program);
             }
@@ -253,7 +253,7 @@ class MixedReleasesTest {
         }
 
         @Override
-        protected String apply(String command, Transaction transaction, Connection database) {
+        protected String apply(String command, Connection database, Transaction transaction) {
             return command;
         }
     }

@@ -13,24 +13,25 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the production page's script on jars, as a lone voter, and checks its class-data archive. */
+/** Runs the production page's script on jars, as a lone voter, with and without the operator's class-data archive. */
 @Tag("long")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClassArchiveTest extends ProductionPage {
     private static final int SIGTERM_STATUS = 143;
-    private static final int HEADER_BYTES = 4096;
-    private static final String UNSHARE = "unshare --map-root-user --mount ";
+    private static final Path OPERATE = Path.of("../docs/operate/operate.md");
+    private static final Path TRAINING_RUN = Path.of("../samples/plain/src/main/java/example/plain/TrainingRun.java");
 
-    private Path jar;
-    private boolean readOnly;
+    private String archiveOption = "";
 
     @BeforeEach
     void packageTheService() throws IOException {
@@ -44,10 +45,17 @@ class ClassArchiveTest extends ProductionPage {
                 pack(entry, dependencies.resolve(i + ".jar"));
             }
         }
-        jar = directory.resolve("target/seats-1.jar");
-        pack(directory.resolve("classes"), jar);
+        Path tracer = Files.writeString(
+                directory.resolve("Tracer.java"),
+                "public class Tracer { public static void premain(String options) { IO.println(\"tracing\"); } }");
+        Path manifest = Files.writeString(directory.resolve("manifest"), "Premain-Class: Tracer\n");
+        Path classes = directory.resolve("classes");
+        tool("javac", "-proc:none", "-cp", CLASS_PATH, "-d", classes, TRAINING_RUN, tracer);
+        tool("jar", "-cfm", directory.resolve("tracer.jar"), manifest, "-C", classes, "Tracer.class");
+        pack(classes, directory.resolve("target/seats-1.jar"));
         editSettings("ZAB_JOIN_ONLY=true", "");
         editSettings(",2=.*", "");
+        editSettings("# seats.env", "JAVA_TOOL_OPTIONS='-javaagent:tracer.jar -XX:StartFlightRecording=filename=node.jfr'");
     }
 
     /** JUnit would warn about each link. */
@@ -63,121 +71,46 @@ class ClassArchiveTest extends ProductionPage {
 
     @Override
     String launcher(int id) {
-        return super.launcher(id) + " -Xlog:class+load:file=loaded::filecount=0";
+        return super.launcher(id) + " -Xlog:class+load:file=loaded::filecount=0 " + archiveOption;
     }
 
     @Test
-    void archiveOutlivesAKillButNotAJarOfTheSameSizeAndTime() throws Exception {
-        assertStarts(false, "booked");
-        stopCleanly();
-        assertStarts(true, "booked");
-        processes.kill(1);
-        assertStarts(true, "booked");
-        stopCleanly();
-        Path old = archive();
-
-        long size = Files.size(jar);
-        FileTime time = Files.getLastModifiedTime(jar);
-        processes.compile("classes", CLASS_PATH, source -> source.replace("\"booked\"", "\"BOOKED\""), TUTORIAL, PAGE);
-        pack(directory.resolve("classes"), jar);
-        Files.setLastModifiedTime(jar, time);
-        assertThat(jar).hasSize(size);
-
-        assertStarts(false, "BOOKED");
-        assertThat(old).doesNotExist();
+    void scriptRunsBesideAnAgentAndFlightRecorder() throws Exception {
+        assertServesAndRecords(".jar");
     }
 
     @Test
-    void archiveIsReplacedAfterTheSameJarIsCopiedAgain() throws Exception {
-        assertStarts(false, "booked");
-        stopCleanly();
+    void archiveIsUsedBesideAnAgentAndFlightRecorder() throws Exception {
+        run(block(OPERATE, "java -XX:ArchiveClassesAtExit").replaceFirst("^java", Matcher.quoteReplacement(super.launcher(1))));
+        archiveOption = Files.readString(OPERATE).replaceFirst("(?s).*`(-XX:SharedArchiveFile=.*?)`.*", "$1");
 
-        Files.setLastModifiedTime(
-                jar, FileTime.fromMillis(Files.getLastModifiedTime(jar).toMillis() + 60_000));
+        assertServesAndRecords("shared objects file");
 
-        assertStarts(false, "booked");
-        stopCleanly();
-        assertStarts(true, "booked");
+        // A build with clean removes the archive.
+        run("rm -f target/classes.jsa node.jfr");
+        assertServesAndRecords(".jar");
     }
 
-    @Test
-    void unfinishedArchiveIsReplaced() throws Exception {
-        assertStarts(false, "booked");
-        Process node = processes.nodes.get(1);
-        node.destroy();
-        while (node.isAlive() && archives().isEmpty()) {
-            Thread.onSpinWait();
-        }
-        processes.kill(1);
+    private void assertServesAndRecords(String sourceOfClasses) throws Exception {
         startReady(1);
-        stopCleanly();
-
-        // The kill may have come too late. The JVM writes the header last, so an earlier one leaves zeros there.
-        editArchive(bytes -> {
-            Arrays.fill(bytes, 0, HEADER_BYTES, (byte) 0);
-            return bytes;
-        });
-        assertStarts(false, "booked");
-        stopCleanly();
-
-        editArchive(bytes -> Arrays.copyOf(bytes, bytes.length / 2));
-        assertStarts(false, "booked");
-        stopCleanly();
-        assertStarts(true, "booked");
-    }
-
-    @Test
-    void nodeServesAndStopsCleanlyWithAReadOnlyCache() throws Exception {
-        assumeTrue(run(UNSHARE + "true && echo allowed || true").contains("allowed"), "needs a mount namespace");
-        readOnly = true;
-        Files.createDirectory(directory.resolve("cache"));
-
-        assertStarts(false, "booked");
-        stopCleanly();
-
-        assertThat(archives()).isEmpty();
-    }
-
-    @Override
-    List<String> shell() {
-        String mount = UNSHARE + "sh -c 'mount --bind -o ro cache cache && exec sh \"$@\"' sh \"$@\"";
-        return readOnly ? List.of("sh", "-c", "exec " + mount, "sh") : super.shell();
-    }
-
-    private void assertStarts(boolean fromArchive, String answer) throws Exception {
-        startReady(1);
-        assertThat(send(1, "PUT", "/seats/A1/ann").body()).isEqualTo(answer + "\n");
-        assertThat(run("grep -h ' SeatsService source: ' loaded"))
-                .contains(fromArchive ? "shared objects file" : "seats-1.jar");
-    }
-
-    private void stopCleanly() throws Exception {
+        await("the booking", () -> send(1, "PUT", "/seats/A1/ann").body().equals("booked\n"));
         stop(1);
-        assertThat(processes.nodes.get(1).exitValue()).as(run("tail 1.log")).isEqualTo(SIGTERM_STATUS);
-    }
 
-    private List<Path> archives() throws IOException {
-        try (Stream<Path> files = Files.list(directory.resolve("cache"))) {
-            return files.toList();
+        assertThat(processes.nodes.get(1).exitValue()).as(run("tail 1.log")).isEqualTo(SIGTERM_STATUS);
+        assertThat(run("grep -h ' io.zab.embedded.Zab source: ' loaded")).contains(sourceOfClasses);
+        assertThat(directory.resolve("1.log")).content().contains("tracing");
+        try (RecordingFile recording = new RecordingFile(directory.resolve("node.jfr"))) {
+            assertThat(recording.hasMoreEvents()).isTrue();
         }
     }
 
-    private Path archive() throws IOException {
-        assertThat(archives()).hasSize(1);
-        return archives().getFirst();
-    }
-
-    private void editArchive(UnaryOperator<byte[]> edit) throws IOException {
-        Path archive = archive();
-        byte[] bytes = Files.readAllBytes(archive);
-        Files.delete(archive); // The JVM may have made it read-only.
-        Files.write(archive, edit.apply(bytes));
-    }
-
-    /** Stores the classes without compression, so that an edit can keep the jar's size. */
     private static void pack(Path classes, Path jar) {
-        ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
-        assertThat(tool.run(System.out, System.err, "-c0f", jar.toString(), "-C", classes.toString(), "."))
+        tool("jar", "-c0f", jar, "-C", classes, ".");
+    }
+
+    private static void tool(String name, Object... arguments) {
+        String[] words = Stream.of(arguments).map(String::valueOf).toArray(String[]::new);
+        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, words))
                 .isZero();
     }
 }

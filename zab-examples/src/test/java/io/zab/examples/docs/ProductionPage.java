@@ -78,8 +78,12 @@ abstract class ProductionPage {
 
     /** Returns the page's shell block that begins with this text. */
     String block(String start) throws IOException {
+        return block(PAGE, start);
+    }
+
+    String block(Path page, String start) throws IOException {
         var found = Pattern.compile("```sh\\R(" + Pattern.quote(start) + ".*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(PAGE));
+                .matcher(Files.readString(page));
         assertThat(found.find()).as(start).isTrue();
         return Pattern.compile(":740(\\d)")
                 .matcher(found.group(1).replace("--server 8081", "--timeout 60000 --server " + operatorPort(1)))
@@ -123,16 +127,9 @@ abstract class ProductionPage {
         return "exec \"" + JAVA + "\" -XX:TieredStopAtLevel=1";
     }
 
-    /** Returns the command that runs a node's script. */
-    List<String> shell() {
-        return List.of("sh");
-    }
-
-    /** Returns the page's script for {@link #classPath}, whose folders rule out a class-data archive. */
+    /** Returns the page's script for {@link #classPath}. */
     String nodeScript() throws IOException {
-        return block("# node.sh")
-                .replaceFirst("(?ms)^archive=.*^(?=exec )", "")
-                .replace("target/seats-1.jar:target/dependency/*", classPath);
+        return block("# node.sh").replace("target/seats-1.jar:target/dependency/*", classPath);
     }
 
     void start(int id) throws IOException {
@@ -141,9 +138,7 @@ abstract class ProductionPage {
                 .replace("808$1", String.valueOf(operatorPort(id)))
                 .replace("900$1", String.valueOf(ports.get(4 + id)));
         Files.writeString(directory.resolve("node" + id + ".sh"), script);
-        List<String> command = new ArrayList<>(shell());
-        command.addAll(List.of("node" + id + ".sh", String.valueOf(id)));
-        var builder = new ProcessBuilder(command)
+        var builder = new ProcessBuilder("sh", "node" + id + ".sh", String.valueOf(id))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
