@@ -26,7 +26,7 @@ import org.objectweb.asm.tree.RecordComponentNode;
 public final class ApiStubs {
     /** Packages whose types are public only for the other zab modules. */
     private static final Pattern INTERNAL = Pattern.compile(
-            "io/zab/(codec|collect|concurrent|heap|protocol|record|storage|runtime|(embedded|recipes|spring|testkit|zookeeper)/internal|transport/netty/\\w+)/");
+            "io/zab/(codec|collect|concurrent|heap|protocol|record|release|storage|runtime|(embedded|recipes|spring|testkit|zookeeper)/internal|transport/netty/\\w+)/");
 
     private static final Pattern TYPE_NAME = Pattern.compile("io/zab/[\\w/$]+");
 

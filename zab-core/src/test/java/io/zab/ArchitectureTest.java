@@ -51,6 +51,7 @@ class ArchitectureTest {
     private static final String REPLICA = "io.zab.protocol.replica";
     private static final String ON_DISK = "io.zab.protocol.ondisk";
     private static final String RECORD = "io.zab.record";
+    private static final String RELEASE = "io.zab.release";
     private static final String STORAGE = "io.zab.storage";
     private static final String DISK = "io.zab.storage.disk";
     private static final String RUNTIME = "io.zab.runtime";
@@ -361,6 +362,12 @@ class ArchitectureTest {
 
     // Futures.
 
+    /** The core's other classes may come from an older jar. */
+    @Test
+    void releaseCheckDependsOnlyOnTheJdk() {
+        check(RELEASE, dependOnlyOn("itself and the JDK", type -> isIn(type, RELEASE) || !packageOf(type).startsWith(API)));
+    }
+
     @Test
     void concurrentPackageDependsOnlyOnTheJdk() {
         check(
@@ -428,6 +435,7 @@ class ArchitectureTest {
                                         "io.zab.testkit",
                                         "io.zab.transport.netty",
                                         "io.zab.zookeeper")),
+Map.entry(RELEASE, Set.of("io.zab.embedded", "io.zab.recipes", "io.zab.sqlite", "io.zab.transport.netty", "io.zab.zookeeper")),
                         Map.entry(HEAP, Set.of("io.zab.recipes", "io.zab.micrometer")),
                         Map.entry(PROTOCOL, Set.of("io.zab.testkit")),
                         Map.entry(PEER, Set.of("io.zab.testkit")),
@@ -443,7 +451,7 @@ class ArchitectureTest {
     @Test
     void everyPackageIsCoveredByTheseRules() {
         List<String> covered = new ArrayList<>(List.of(
-                API, CODEC, COLLECT, CONCURRENT, HEAP, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
+                API, CODEC, COLLECT, CONCURRENT, HEAP, RELEASE, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
         PEER_LAYERS.forEach(covered::addAll);
         covered.addAll(RECORD_LAYERS);
         covered.addAll(RUNTIME_LAYERS);

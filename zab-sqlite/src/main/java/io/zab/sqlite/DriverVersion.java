@@ -1,5 +1,6 @@
 package io.zab.sqlite;
 
+import io.zab.release.Releases;
 import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ final class DriverVersion {
 
     /** Throws what would otherwise stop the node at a later command, after a rollout has seen it ready and has moved on. */
     static void check() {
+        Releases.requireOne();
         String version = SQLiteJDBCLoader.getVersion();
         try {
             if (!linked && loadsNativeLibrary()) {

@@ -11,6 +11,7 @@ import io.zab.ZabNode;
 import io.zab.embedded.Zab;
 import io.zab.examples.tools.machine.FreePorts;
 import io.zab.recipes.Coordination;
+import io.zab.sqlite.Scripts;
 import io.zab.sqlite.SqliteStateMachine;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.zookeeper.ZkServer;
@@ -51,7 +52,6 @@ class MixedReleasesTest {
             List.of("core", "recipes", "embedded", "transport-netty", "zookeeper", "sqlite", "http-core");
     private static final String MODULES_APART = """
             core,            standalone
-            core,            client
             core,            builder
             recipes,         standalone
             recipes,         client
@@ -94,6 +94,11 @@ class MixedReleasesTest {
     @CsvSource(textBlock = MODULES_APART)
     void oneCurrentJarFailsTheStart(String module, String program) {
         assertRefused(program, join(List.of(CURRENT.get(module)), OLD.values(), CURRENT.values()));
+    }
+
+    @Test
+    void oldCoreFailsTheStartOfAClient() {
+        assertRefused("client", join(List.of(OLD.get("core")), CURRENT.values()));
     }
 
     @Test
@@ -249,7 +254,7 @@ class MixedReleasesTest {
 
     private static final class Tables extends SqliteStateMachine<String, String> {
         Tables() {
-            super(List.of("CREATE TABLE notes (text TEXT)"));
+            super(Scripts.of("CREATE TABLE notes (text TEXT)"));
         }
 
         @Override
