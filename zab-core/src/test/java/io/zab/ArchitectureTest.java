@@ -365,7 +365,11 @@ class ArchitectureTest {
     /** The core's other classes may come from an older jar. */
     @Test
     void releaseCheckDependsOnlyOnTheJdk() {
-        check(RELEASE, dependOnlyOn("itself and the JDK", type -> isIn(type, RELEASE) || !packageOf(type).startsWith(API)));
+        check(
+                RELEASE,
+                dependOnlyOn(
+                        "itself and the JDK",
+                        type -> isIn(type, RELEASE) || !packageOf(type).startsWith(API)));
     }
 
     @Test
@@ -435,7 +439,14 @@ class ArchitectureTest {
                                         "io.zab.testkit",
                                         "io.zab.transport.netty",
                                         "io.zab.zookeeper")),
-Map.entry(RELEASE, Set.of("io.zab.embedded", "io.zab.recipes", "io.zab.sqlite", "io.zab.transport.netty", "io.zab.zookeeper")),
+                        Map.entry(
+                                RELEASE,
+                                Set.of(
+                                        "io.zab.embedded",
+                                        "io.zab.recipes",
+                                        "io.zab.sqlite",
+                                        "io.zab.transport.netty",
+                                        "io.zab.zookeeper")),
                         Map.entry(HEAP, Set.of("io.zab.recipes", "io.zab.micrometer")),
                         Map.entry(PROTOCOL, Set.of("io.zab.testkit")),
                         Map.entry(PEER, Set.of("io.zab.testkit")),
@@ -451,7 +462,19 @@ Map.entry(RELEASE, Set.of("io.zab.embedded", "io.zab.recipes", "io.zab.sqlite", 
     @Test
     void everyPackageIsCoveredByTheseRules() {
         List<String> covered = new ArrayList<>(List.of(
-                API, CODEC, COLLECT, CONCURRENT, HEAP, RELEASE, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
+                API,
+                CODEC,
+                COLLECT,
+                CONCURRENT,
+                HEAP,
+                RELEASE,
+                MESSAGE,
+                CONTROL,
+                REPLICA,
+                ON_DISK,
+                STORAGE,
+                DISK,
+                TRANSPORT));
         PEER_LAYERS.forEach(covered::addAll);
         covered.addAll(RECORD_LAYERS);
         covered.addAll(RUNTIME_LAYERS);

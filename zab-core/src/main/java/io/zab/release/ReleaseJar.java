@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** A jar whose {@code pom.properties} prove which release of zab it holds. */
 record ReleaseJar(String version, String location) {
     /** The group is the publisher's choice. The names are listed, because an application's own may begin with "zab-" too. */
-    private static final Pattern DESCRIPTOR = Pattern.compile("META-INF/maven/[^/]+/zab-(core|recipes|embedded|zookeeper"
-            + "|sqlite|transport-netty|micrometer|spring-boot-starter|testkit|http|http-core|server)/pom\\.properties");
+    private static final Pattern DESCRIPTOR = Pattern.compile(
+            "META-INF/maven/[^/]+/zab-(core|recipes|embedded|zookeeper"
+                    + "|sqlite|transport-netty|micrometer|spring-boot-starter|testkit|http|http-core|server)/pom\\.properties");
 
     /** Each jar is read once, because a deployment may replace the file while its classes stay loaded. */
     private static final Map<String, Optional<ReleaseJar>> BY_LOCATION = new ConcurrentHashMap<>();

@@ -89,7 +89,7 @@ class ArchitectureTest {
                         "io.zab",
                         "io.zab.collect",
                         "io.zab.concurrent",
-"io.zab.release",
+                        "io.zab.release",
                         "io.zab.transport",
                         API + "..",
                         "io.netty..",

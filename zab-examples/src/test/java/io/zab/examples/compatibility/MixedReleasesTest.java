@@ -140,7 +140,8 @@ class MixedReleasesTest {
     void callerOfAnotherCopyOfZabMayHaveAnotherRelease() throws Exception {
         try (URLClassLoader host = loader(join(OLD.values()));
                 URLClassLoader plugin = loader(join(CURRENT.values()))) {
-            Runnable inner = () -> assertThat(application(plugin).apply("builder")).isEqualTo("started");
+            Runnable inner =
+                    () -> assertThat(application(plugin).apply("builder")).isEqualTo("started");
 
             assertThat(application(host).apply(inner)).isEqualTo("started");
         }
@@ -161,8 +162,9 @@ class MixedReleasesTest {
     @SuppressWarnings("unchecked")
     private static Function<Object, String> application(ClassLoader loader) {
         try {
-            return (Function<Object, String>)
-                    loader.loadClass(Application.class.getName()).getConstructor().newInstance();
+            return (Function<Object, String>) loader.loadClass(Application.class.getName())
+                    .getConstructor()
+                    .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new AssertionError(e);
         }
@@ -222,13 +224,24 @@ class MixedReleasesTest {
                 case "host" -> Zab.inMemory(_ -> ((Runnable) program).run()).close();
                 case "standalone" -> Zab.inMemory().close();
                 case "client" -> start("zab.servers=" + freeAddress(), "zab.token=0123456789abcdef");
-                case "port" -> start("zab.servers=" + freeAddress(), "zab.token=0123456789abcdef", "zab.http.address=" + freeAddress());
+                case "port" ->
+                    start(
+                            "zab.servers=" + freeAddress(),
+                            "zab.token=0123456789abcdef",
+                            "zab.http.address=" + freeAddress());
                 case "builder" -> {
                     try (NettyTransport transport = NettyTransport.plaintext()) {
-                        ZabNode.builder().transport(transport).mount(Coordination.create().mount());
+                        ZabNode.builder()
+                                .transport(transport)
+                                .mount(Coordination.create().mount());
                     }
                 }
-                case "zookeeper" -> ZabNode.builder().mount(ZkServer.builder().bind("127.0.0.1", 0).build().mount());
+                case "zookeeper" ->
+                    ZabNode.builder()
+                            .mount(ZkServer.builder()
+                                    .bind("127.0.0.1", 0)
+                                    .build()
+                                    .mount());
                 case "sqlite" -> ZabNode.builder().mount(Mount.of(1, "tables", 1, Codec.strings(), new Tables()));
                 default -> throw new IllegalArgumentException("Unknown program: " + program);
             }
@@ -239,7 +252,9 @@ class MixedReleasesTest {
             Properties properties = new Properties();
             properties.setProperty("zab.tls.enabled", "false");
             properties.setProperty("zab.startup-timeout", "0s");
-            Stream.of(settings).map(each -> each.split("=", 2)).forEach(pair -> properties.setProperty(pair[0], pair[1]));
+            Stream.of(settings)
+                    .map(each -> each.split("=", 2))
+                    .forEach(pair -> properties.setProperty(pair[0], pair[1]));
             Zab.start(properties).close();
         }
 

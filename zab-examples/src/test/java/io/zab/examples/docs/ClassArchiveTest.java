@@ -1,18 +1,12 @@
 package io.zab.examples.docs;
 
 import static io.zab.examples.docs.SeatsProcesses.CLASS_PATH;
-import static io.zab.examples.docs.SeatsProcesses.TUTORIAL;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -55,7 +49,8 @@ class ClassArchiveTest extends ProductionPage {
         pack(classes, directory.resolve("target/seats-1.jar"));
         editSettings("ZAB_JOIN_ONLY=true", "");
         editSettings(",2=.*", "");
-        editSettings("# seats.env", "JAVA_TOOL_OPTIONS='-javaagent:tracer.jar -XX:StartFlightRecording=filename=node.jfr'");
+        editSettings(
+                "# seats.env", "JAVA_TOOL_OPTIONS='-javaagent:tracer.jar -XX:StartFlightRecording=filename=node.jfr'");
     }
 
     /** JUnit would warn about each link. */
@@ -81,7 +76,8 @@ class ClassArchiveTest extends ProductionPage {
 
     @Test
     void archiveIsUsedBesideAnAgentAndFlightRecorder() throws Exception {
-        run(block(OPERATE, "java -XX:ArchiveClassesAtExit").replaceFirst("^java", Matcher.quoteReplacement(super.launcher(1))));
+        run(block(OPERATE, "java -XX:ArchiveClassesAtExit")
+                .replaceFirst("^java", Matcher.quoteReplacement(super.launcher(1))));
         archiveOption = Files.readString(OPERATE).replaceFirst("(?s).*`(-XX:SharedArchiveFile=.*?)`.*", "$1");
 
         assertServesAndRecords("shared objects file");

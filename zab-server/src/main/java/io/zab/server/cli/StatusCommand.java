@@ -69,10 +69,6 @@ final class StatusCommand extends ClientCommand {
         }
         if (status.get("storageProblem") instanceof String problem) {
             out.println("writes     rejected: " + Terminal.escapeControls(problem));
-        } else if (Boolean.TRUE.equals(status.get("diskLow"))) {
-            // A node of the previous release gives no reason.
-            out.println("disk low   " + status.get("diskUsableBytes") + " bytes free: the node rejects"
-                    + " proposals because space is low or files are lost; its log says which");
         }
         if (status.get("failure") != null) {
             out.println("failure    " + status.get("failure"));

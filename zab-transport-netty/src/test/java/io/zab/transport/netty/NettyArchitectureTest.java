@@ -37,7 +37,7 @@ class NettyArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.zab",
                         "io.zab.concurrent",
-"io.zab.release",
+                        "io.zab.release",
                         "io.zab.message",
                         "io.zab.transport",
                         OURS + "..",
