@@ -89,8 +89,10 @@ public final class Replicated<S extends Record> {
      * sees every update that had completed on any node before this call, and this node's earlier updates. If another node
      * changes what it has read, it runs again. A function that changes nothing costs no write to the log.
      *
-     * <p>One thread runs all functions of this record, so a function should not block. It cannot start another write. Its maps and
-     * their views refuse every use once it has returned, so return a value or a copy.
+     * <p>One thread runs all functions of this record, so a function should not block. It cannot start another write, nor call
+     * {@link #read}, {@link #readLocal} or {@link #await} of this record. Its maps and their views refuse every use once it has
+     * returned, so return a value or a copy. They also do so once its deadline has passed, and its thread is then interrupted. If it
+     * still runs 3 s later, the node is {@linkplain ZabNode#health not ready}, and after a minute not live.
      *
      * <p>An update that stores something with {@link Since} waits until that version is active, and later updates overtake it.
      * Cancelling the future withdraws an update that has not been proposed yet. This method does not block, unless the record is
@@ -145,7 +147,7 @@ public final class Replicated<S extends Record> {
      *     depend on the size of the maps
      */
     public CompletableFuture<S> read() {
-        return mount.read(_ -> record.view());
+        return record.outsideUpdate(() -> mount.read(_ -> record.view()));
     }
 
     /**
@@ -153,13 +155,15 @@ public final class Replicated<S extends Record> {
      * needs no quorum. It also returns the state that {@link Backups#load} has read.
      */
     public CompletableFuture<S> readLocal() {
-        return mount.isSalvaged() ? ZabFuture.completed(record.view()) : mount.readLocal(_ -> record.view());
+        return mount.isSalvaged()
+                ? ZabFuture.completed(record.view())
+                : record.outsideUpdate(() -> mount.readLocal(_ -> record.view()));
     }
 
     /**
      * Waits until a condition holds. It is tested after a linearizable read, and again whenever something that it has read
      * changes, so it must depend on nothing but the record. It sees the latest state, and can miss one that lasts only briefly.
-     * One thread runs all conditions of this record.
+     * One thread runs all conditions of this record, and one that outlasts its deadline is stopped like an update's function.
      *
      * @param condition returns an empty result to go on waiting
      * @return a future of the first present result. It fails with what the condition throws, with {@link DeadlinePassedException},

@@ -1,6 +1,5 @@
 package io.zab.runtime;
 
-import io.zab.concurrent.Signal;
 import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Nanos;
@@ -24,8 +23,6 @@ final class ActiveMounts {
     private final long firstActivationNanos;
     private volatile boolean isNewCluster;
     private final Map<Integer, Integer> activeVersions = new ConcurrentHashMap<>();
-
-    private final Signal changed = new Signal();
     private volatile @Nullable String missing;
     private volatile boolean stopped;
 
@@ -43,16 +40,17 @@ final class ActiveMounts {
             isNewCluster = false; // The voters have activated a mount without this node.
         }
         activeVersions.put(active.id(), active.version());
+        board.publishChange();
     }
 
     void publishMissing(@Nullable String reason) {
         missing = reason;
-        changed.wakeAll();
+        board.publishChange();
     }
 
     void stop() {
         stopped = true;
-        changed.wakeAll();
+        board.publishChange();
     }
 
     int activeVersion(int id) {
@@ -108,6 +106,6 @@ final class ActiveMounts {
     }
 
     private void awaitActiveOrStopped(long until) throws InterruptedException {
-        changed.await(until, () -> missing == null || stopped);
+        board.await(until, () -> missing == null || stopped);
     }
 }

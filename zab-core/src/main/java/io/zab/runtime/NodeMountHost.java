@@ -10,15 +10,17 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.heap.SharedHeap;
 import io.zab.protocol.PeerMembers;
+import io.zab.runtime.admission.Permits;
 import io.zab.runtime.heap.RecordLimit;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.record.RecordHost;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.Footprint;
-import io.zab.runtime.request.FootprintHost;
+import io.zab.runtime.request.PendingAnswer;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.NodeScope;
+import io.zab.runtime.support.Input;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -29,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Submits one mount's proposals and reads to its node. Any thread. */
-final class NodeMountHost implements RecordHost, FootprintHost, SharedHeap.Owner {
+final class NodeMountHost implements RecordHost, SharedHeap.Owner {
     private final int id;
     private final Node node;
     private final NodeConfig config;
@@ -74,6 +76,15 @@ final class NodeMountHost implements RecordHost, FootprintHost, SharedHeap.Owner
     @Override
     public int requestsMax() {
         return config.admission().requestsMax();
+    }
+
+    @Override
+    public @Nullable ZabException admit(PendingAnswer call, Permits permits, String what, String prefix) {
+        ZabException refusal = node.admission().admit(call, permits, what, prefix);
+        if (refusal == null && callbacks().deadlines().add(call)) {
+            scope.mailbox().put((Input.Routine) _ -> {});
+        }
+        return refusal;
     }
 
     @Override

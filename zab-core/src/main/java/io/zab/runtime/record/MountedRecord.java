@@ -3,10 +3,13 @@ package io.zab.runtime.record;
 import io.zab.Codec;
 import io.zab.MountHost;
 import io.zab.MountListener;
+import io.zab.NotAppliedException;
 import io.zab.codec.RecordSchema;
+import io.zab.concurrent.ZabFuture;
 import io.zab.record.state.Patch;
 import io.zab.record.view.ReadObserver;
 import io.zab.record.view.Views;
+import io.zab.runtime.request.RequestExceptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.zab.Replicated}, and ties the record's threads to the life of its node. Thread-safe. */
@@ -25,11 +28,9 @@ public final class MountedRecord<S> implements MountListener {
     /** The limit of {@link MountListener#onClosing}, and of the wait for a thread's end. */
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-    private record Running<S>(RecordHost host, Timer timer, Updater<S> updater, Waiters<S> waiters, Watches watches) {
+    private record Running<S>(RecordHost host, Updater<S> updater, Waiters<S> waiters, Watches watches) {
         List<Worker> workers() {
-            return List.of(updater.worker, waiters.worker, watches.worker, timer.worker);
+            return List.of(updater.worker, waiters.worker, watches.worker);
         }
     }
 
@@ -68,6 +69,16 @@ public final class MountedRecord<S> implements MountListener {
         return Views.of(schema, machine.state(), ReadObserver.NONE);
     }
 
+    /** Returns what {@code read} does, unless the caller is a function of this record. Its transaction would not include that read. */
+    public <T extends @Nullable Object> CompletableFuture<T> outsideUpdate(Supplier<CompletableFuture<T>> read) {
+        Running<S> started = running;
+        if (Worker.isInUpdate() && started != null && started.updater.worker.isCurrent()) {
+            return ZabFuture.failed(new NotAppliedException(RequestExceptions.NOT_READ + "the function of an update of "
+                    + label + " read that record outside its transaction. Use the function's argument instead"));
+        }
+        return read.get();
+    }
+
     /** @param deadline null for the node's default */
     public CompletableFuture<@Nullable Object> update(
             Function<? super S, ? extends @Nullable Object> function, @Nullable Duration deadline) {
@@ -77,7 +88,7 @@ public final class MountedRecord<S> implements MountListener {
 
     public CompletableFuture<@Nullable Object> await(
             Function<? super S, ? extends Optional<?>> condition, Duration deadline) {
-        return running().waiters.submit(condition, deadline);
+        return outsideUpdate(() -> running().waiters.submit(condition, deadline));
     }
 
     public AutoCloseable watch(
@@ -129,44 +140,30 @@ public final class MountedRecord<S> implements MountListener {
     @Override
     public void onStart(MountHost mountHost) {
         RecordHost host = (RecordHost) mountHost;
-        Timer timer = new Timer(host, name);
         ServedState served = new ServedState(machine, host.scope().board());
         Running<S> started = new Running<>(
                 host,
-                timer,
-                new Updater<>(host, name, label, schema, machine, timer),
-                new Waiters<>(host, name, label, schema, served, timer),
-                new Watches(host, name, label, watches.values(), served, timer));
+                new Updater<>(host, name, label, schema, machine),
+                new Waiters<>(host, name, label, schema, served),
+                new Watches(host, name, label, watches.values(), served));
         running = started;
-        timer.worker.start();
         started.updater.worker.start();
         startWatches();
     }
 
     @Override
-    public void onReady(boolean ready) {
-        running().workers().forEach(Worker::wake);
+    public Optional<String> outOfServiceReason() {
+        return Optional.ofNullable(running).stream()
+                .flatMap(started -> started.workers().stream())
+                .flatMap(worker -> Optional.ofNullable(worker.calls.problem()).stream())
+                .findFirst();
     }
 
-    /** Lets the accepted updates finish, as the node does for proposals. */
     @Override
     public void onClosing() {
         Running<S> started = running();
-        started.updater.calls.close();
-        started.waiters.calls.close();
-        started.waiters.calls.abortAll();
-        RecordHost host = started.host;
-        boolean mayWait = !host.isApplicationThread() && !started.updater.worker.isCurrent();
-        long until = System.nanoTime() + CLOSE_NANOS;
-        while (mayWait
-                && !started.updater.calls.allDecided()
-                && host.scope().board().peer().established()
-                && host.scope().stop().get() == null
-                && !Thread.currentThread().isInterrupted()
-                && until - System.nanoTime() > 0) {
-            LockSupport.parkNanos(CLOSE_POLL_NANOS);
-        }
-        started.updater.withdrawAll();
+        started.waiters.close();
+        started.updater.close(System.nanoTime() + CLOSE_NANOS);
     }
 
     @Override
@@ -191,7 +188,6 @@ public final class MountedRecord<S> implements MountListener {
     private void stop(Running<S> started) {
         watches.values().forEach(Watch::close);
         started.workers().forEach(Worker::close);
-        started.updater.calls.abortAll();
-        started.waiters.calls.abortAll();
+        started.host.callbacks().deadlines().abortAll();
     }
 }

@@ -22,6 +22,7 @@ final class ReadIndex<W> {
 
         private final Set<Target> targets = new HashSet<>();
         private volatile boolean closed;
+        private volatile boolean revoked;
 
         @Override
         public void onKey(int map, Key key) {
@@ -34,13 +35,20 @@ final class ReadIndex<W> {
         }
 
         private void note(int map, @Nullable Key key) {
-            if (!closed) {
+            if (revoked) {
+                throw new IllegalStateException("A map was used after the deadline of its condition had passed");
+            } else if (!closed) {
                 synchronized (this) {
                     if (!closed) {
                         targets.add(new Target(map, targets.size() < TARGETS_MAX ? key : null));
                     }
                 }
             }
+        }
+
+        /** Makes the maps refuse every further use. Any thread. */
+        void revoke() {
+            revoked = true;
         }
 
         /** The condition's result may still use the maps. */

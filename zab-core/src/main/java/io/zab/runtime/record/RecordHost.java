@@ -1,12 +1,17 @@
 package io.zab.runtime.record;
 
 import io.zab.MountHost;
+import io.zab.ZabException;
+import io.zab.runtime.admission.Permits;
 import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.request.FootprintHost;
+import io.zab.runtime.request.PendingAnswer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.NodeScope;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of its node that a replicated record needs beyond those of any mount. */
-public interface RecordHost extends MountHost {
+public interface RecordHost extends MountHost, FootprintHost {
     NodeScope scope();
 
     Callbacks callbacks();
@@ -16,6 +21,10 @@ public interface RecordHost extends MountHost {
     /** Returns how many requests the node lets wait. */
     int requestsMax();
 
-    /** Returns whether the caller runs a state machine or a callback, and so must not wait for capacity. */
+    /** See {@link io.zab.runtime.admission.RequestAdmission#admit(PendingAnswer, Permits, String, String)}. */
+    @Nullable
+    ZabException admit(PendingAnswer call, Permits permits, String what, String prefix);
+
+    /** Returns whether the caller runs a state machine or a callback. */
     boolean isApplicationThread();
 }

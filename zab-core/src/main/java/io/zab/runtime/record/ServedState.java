@@ -3,14 +3,10 @@ package io.zab.runtime.record;
 import io.zab.protocol.control.Standing;
 import io.zab.record.state.RecordState;
 import io.zab.runtime.status.StatusBoard;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The state that waiters and watches may see. */
 record ServedState(RecordMachine machine, StatusBoard board) {
-    /** How often to ask again, because no event announces the end of each reason not to serve. */
-    static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     /** Returns null during the replay or a restore, and while the node is out of service. */
     @Nullable
     RecordState get() {

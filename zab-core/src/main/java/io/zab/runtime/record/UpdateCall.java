@@ -3,7 +3,9 @@ package io.zab.runtime.record;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
+import io.zab.ZabException;
 import io.zab.record.update.Update;
+import io.zab.runtime.request.PendingAnswer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.support.Nanos;
 import java.time.Duration;
@@ -15,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code update}. It fails as not applied only if it has first withdrawn its writes from being sent. */
-final class UpdateCall<S> extends Call implements Update<S> {
+final class UpdateCall<S> extends PendingAnswer implements Update<S> {
     static final String UNKNOWN_ADVICE =
             ". The update may have been applied, or may still be, at most once. Retry only if it is idempotent";
 
@@ -29,25 +31,72 @@ final class UpdateCall<S> extends Call implements Update<S> {
     }
 
     private final Function<? super S, ? extends @Nullable Object> function;
-    private final Updater<S> updater;
+    final Updater<S> updater;
+    private final RecordHost host;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.UNSENT);
     private volatile int parkedFor;
 
+    /** Set before it ends with its function's own exception, or with a failure that the node has counted. */
+    private volatile boolean counted;
+
+    private Runnable revoke = () -> {};
+
     UpdateCall(Updater<S> updater, Function<? super S, ? extends @Nullable Object> function, Duration deadline) {
-        super(updater.host, updater.calls, deadline);
+        super(deadline, updater.host.callbacks());
+        this.host = updater.host;
         this.updater = updater;
         this.function = function;
     }
 
     @Override
+    public void onRun(Runnable revokeMaps) {
+        revoke = revokeMaps;
+    }
+
+    @Override
     public @Nullable Object run(S state) {
-        return updater.call(function, state);
+        Worker worker = updater.worker;
+        worker.calls.begin(this, revoke);
+        worker.setInUpdate(true);
+        try {
+            return function.apply(state);
+        } finally {
+            worker.setInUpdate(false);
+            worker.calls.end();
+            revoke = () -> {};
+        }
+    }
+
+    /** Like {@link #fail}, for a failure that is not to count in the node's meters. */
+    boolean failUncounted(Supplier<? extends Throwable> failure) {
+        counted = !isDecided();
+        return fail(failure);
+    }
+
+    /** The node counts a command's failure, and this method that of an update without one. */
+    @Override
+    protected void onDelivery(@Nullable Throwable failure) {
+        updater.calls.release(failure != null);
+        if (failure instanceof ZabException && !counted && phase.get() != Phase.SENT) {
+            count(failure);
+        }
+    }
+
+    void count(Throwable failure) {
+        host.scope().log().metrics().onProposal(deadlineNanos() - Nanos.of(deadline()), failure);
+    }
+
+    /** Frees its permit at once if its caller has cancelled it. */
+    void onCompletion() {
+        if (!isDecided()) {
+            withdraw(CancellationException::new);
+        }
     }
 
     @Override
     public boolean isOpen() {
         if (future().isDone()) {
-            withdraw(CancellationException::new);
+            onCompletion();
         } else if (System.nanoTime() - deadlineNanos() >= 0) {
             withdraw(deadlineFailure());
         }
@@ -79,14 +128,14 @@ final class UpdateCall<S> extends Call implements Update<S> {
     }
 
     @Override
-    void expire(long now) {
+    protected void expire(long now) {
         if (!withdraw(deadlineFailure()) && now - deadlineNanos() >= GRACE_NANOS) {
             end(() -> unknown(describeDeadline() + " after the update was proposed"));
         }
     }
 
     @Override
-    void abort() {
+    protected void abort() {
         if (!withdrawAtClose()) {
             end(() -> unknown(describeEnd() + " after the update was proposed"));
         }

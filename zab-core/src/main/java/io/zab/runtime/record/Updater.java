@@ -8,6 +8,8 @@ import io.zab.ZabException;
 import io.zab.codec.RecordSchema;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.control.Standing;
+import io.zab.record.state.Patch;
+import io.zab.record.state.PatchFormat;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Verdict;
 import io.zab.record.update.Attempt;
@@ -16,6 +18,8 @@ import io.zab.record.update.Outcome;
 import io.zab.record.update.Proposer;
 import io.zab.record.update.Run;
 import io.zab.record.update.Update;
+import io.zab.runtime.request.Footprint;
+import io.zab.runtime.request.PendingAnswer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.StatusBoard;
 import java.security.SecureRandom;
@@ -25,7 +29,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,15 +36,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects a record's {@link Proposer} to its callers and its node. One thread runs the proposer and all functions. */
 final class Updater<S> implements Driver<S> {
-    /** No event announces an activation, or the end of every reason not to serve. */
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration RESIGN_DEADLINE = Duration.ofSeconds(1);
 
     final RecordHost host;
-    final OpenCalls calls;
+    final OpenCalls<UpdateCall<S>> calls;
     final Worker worker;
     private final String label;
     private final RecordMachine machine;
-    private final Timer timer;
+    private final int self;
     private final Proposer<S> proposer;
     private final Lane lane;
     private final ReturningCallers returning = new ReturningCallers(System.nanoTime());
@@ -53,19 +55,17 @@ final class Updater<S> implements Driver<S> {
     private volatile boolean awaitsState;
     private volatile boolean awaitsWins;
 
-    Updater(RecordHost host, String name, String label, RecordSchema<S> schema, RecordMachine machine, Timer timer) {
+    Updater(RecordHost host, String name, String label, RecordSchema<S> schema, RecordMachine machine) {
         this.host = host;
         this.label = label;
         this.machine = machine;
-        this.timer = timer;
-        this.calls = timer.newCalls("updates of " + label);
-        this.worker = new Worker(host, name + "-update", this::step);
+        this.self = host.node().status().id().value();
+        this.calls = new OpenCalls<>(host, "updates of " + label);
+        String stall = "update stalled: a function of " + label
+                + " has not returned %s, so this node's other updates of it wait";
+        this.worker = new Worker(host, name + "-update", stall, this::step);
         this.lane = host.waitsForRoom() ? Lane.DIRECT_WAITING : Lane.DIRECT;
-        this.proposer = new Proposer<>(schema, this, host.node().status().id().value(), new SecureRandom().nextLong());
-        timer.watch(
-                worker,
-                "update stalled: a function of " + label
-                        + " has not returned for 3 s, so this node's other updates of it wait");
+        this.proposer = new Proposer<>(schema, this, self, new SecureRandom().nextLong());
     }
 
     /** Any thread. */
@@ -75,35 +75,55 @@ final class Updater<S> implements Driver<S> {
         ZabException refusal = host.refuseInApply();
         refusal = refusal != null ? refusal : calls.admit(call, RequestExceptions.NOT_APPLIED);
         if (refusal != null) {
+            call.count(refusal);
             return ZabFuture.failed(refusal);
         }
-        calls.offer(call);
+        call.future().onCompletion(call::onCompletion);
         if (returning.onArrival()) {
             worker.wake();
         }
         return call.future();
     }
 
-    /** Fails the updates that have not been sent, because the node closes. Any thread. */
-    void withdrawAll() {
-        calls.forEach(call -> ((UpdateCall<?>) call).withdrawAtClose());
+    /** Lets the accepted updates finish until this time, as the node does for proposals, and then fails those not sent. Any thread. */
+    void close(long untilNanos) {
+        calls.close();
+        StatusBoard board = host.scope().board();
+        if (!host.isApplicationThread() && !worker.isCurrent()) {
+            try {
+                board.await(
+                        untilNanos,
+                        () -> calls.isEmpty()
+                                || !board.peer().established()
+                                || host.scope().stop().get() != null);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        boolean mayLose = !calls.isEmpty();
+        forEachCall(UpdateCall::withdrawAtClose);
+        RecordState head = machine.head();
+        boolean hasTurn = head != null && head.turns().contains(self);
+        if ((mayLose || hasTurn) && board.peer().established() && !Worker.isInUpdate()) {
+            // A command without reads wins, and so ends this node's turn. The others would wait for twice its longest
+            // function.
+            byte[] empty = PatchFormat.encode(new Patch(new SecureRandom().nextLong(), false, 0, 0, List.of()));
+            var _ = host.propose(empty, 1, RESIGN_DEADLINE, Lane.DIRECT, () -> Footprint.RELEASE);
+        }
+    }
+
+    private void forEachCall(Consumer<UpdateCall<?>> action) {
+        for (PendingAnswer each : host.callbacks().deadlines().open()) {
+            if (each instanceof UpdateCall<?> call && equals(call.updater)) {
+                action.accept(call);
+            }
+        }
     }
 
     /** Apply thread. */
     void onChange() {
         if (awaitsState) {
             worker.wake();
-        }
-    }
-
-    @Nullable
-    Object call(Function<? super S, ? extends @Nullable Object> function, S state) {
-        worker.beginCall(true);
-        try {
-            timer.onCall();
-            return function.apply(state);
-        } finally {
-            worker.endCall();
         }
     }
 
@@ -121,12 +141,17 @@ final class Updater<S> implements Driver<S> {
         }
         long wait = isServing() ? advance(head) : pause();
         awaitsState = proposer.awaitsTurn();
-        awaitsWins = awaitsState || proposer.hasReturned() || calls.hasArrivals();
-        return proposer.hasParked() ? Math.min(wait, checkParked()) : wait;
+        awaitsWins = awaitsState || proposer.hasReturned() || !calls.arrivals.isEmpty();
+        // A hold may last for days, so its updates fail at once, as proposals do.
+        String hold = proposer.hasParked() ? host.heldUpgrade() : null;
+        if (hold != null) {
+            proposer.failParked(new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
+        }
+        return wait;
     }
 
     private long advance(RecordState head) {
-        boolean mayWait = calls.hasArrivals() && !proposer.awaitsTurn() && !proposer.hasReturned();
+        boolean mayWait = !calls.arrivals.isEmpty() && !proposer.awaitsTurn() && !proposer.hasReturned();
         long wait = mayWait ? returning.beginWait(System.nanoTime()) : 0;
         return wait > 0 ? wait : proposer.advance(head);
     }
@@ -140,18 +165,9 @@ final class Updater<S> implements Driver<S> {
     private long pause() {
         ZabException suspended = host.exceptions().suspended(RequestExceptions.NOT_APPLIED);
         if (suspended != null) {
-            calls.forEach(call -> ((UpdateCall<?>) call).withdraw(() -> suspended));
+            forEachCall(call -> call.withdraw(() -> suspended));
         }
-        return calls.allDecided() && !proposer.awaitsTurn() ? Worker.IDLE : POLL_NANOS;
-    }
-
-    /** A hold may last for days, so its updates fail at once, as proposals do. */
-    private long checkParked() {
-        String hold = host.heldUpgrade();
-        if (hold != null) {
-            proposer.failParked(new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
-        }
-        return POLL_NANOS;
+        return Worker.IDLE;
     }
 
     /** Returns a clause that says why an update has not been applied in time. */
@@ -185,9 +201,8 @@ final class Updater<S> implements Driver<S> {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Only submit adds to the queue.
     public @Nullable Update<S> poll() {
-        return (Update<S>) calls.poll();
+        return calls.arrivals.poll();
     }
 
     @Override
@@ -253,15 +268,16 @@ final class Updater<S> implements Driver<S> {
     }
 
     /** Returns whether one of the runs is parked. */
+    @SuppressWarnings("NullAway") // A result may be null.
     private boolean answerAll(List<Run<S>> runs) {
-        List<Call> decided = new ArrayList<>(runs.size());
+        List<UpdateCall<S>> decided = new ArrayList<>(runs.size());
         boolean parks = false;
         for (Run<S> run : runs) {
-            Call call = (Call) run.update();
+            UpdateCall<S> call = callOf(run.update());
             boolean ended = switch (run.outcome()) {
-                case Outcome.Returned returned -> call.succeed(returned.result());
-                case Outcome.Threw(Throwable thrown) -> call.fail(() -> thrown);
-                case Outcome.TooLarge _ -> call.fail(host::refuseAsTooLarge);
+                case Outcome.Returned returned -> call.decide(returned.result());
+                case Outcome.Threw(Throwable thrown) -> call.failUncounted(() -> thrown);
+                case Outcome.TooLarge _ -> call.failUncounted(host::refuseAsTooLarge);
                 case Outcome.Parked _ -> {
                     parks = true;
                     yield false;
@@ -277,6 +293,11 @@ final class Updater<S> implements Driver<S> {
 
     @Override
     public void fail(List<Update<S>> updates, Throwable failure) {
-        updates.forEach(update -> ((Call) update).end(() -> failure));
+        updates.forEach(update -> callOf(update).end(() -> failure));
+    }
+
+    /** The proposer gets its updates only from {@link #poll}. */
+    private UpdateCall<S> callOf(Update<S> update) {
+        return (UpdateCall<S>) update;
     }
 }

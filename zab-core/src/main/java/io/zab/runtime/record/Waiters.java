@@ -7,6 +7,7 @@ import io.zab.codec.RecordSchema;
 import io.zab.concurrent.ZabFuture;
 import io.zab.record.state.RecordState;
 import io.zab.record.view.Views;
+import io.zab.runtime.request.PendingAnswer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.support.Nanos;
 import java.time.Duration;
@@ -30,19 +31,22 @@ final class Waiters<S> {
 
     private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    private final class Waiter extends Call {
+    /** A barrier that outlasts this is repeated, for as long as one of its waiters is open. */
+    private static final Duration BARRIER_DEADLINE = Duration.ofSeconds(10);
+
+    private final class Waiter extends PendingAnswer {
         final Function<? super S, ? extends Optional<?>> condition;
 
         /** Set before its first test. Only such a waiter needs to leave the index. */
         volatile boolean tested;
 
         Waiter(Function<? super S, ? extends Optional<?>> condition, Duration deadline) {
-            super(Waiters.this.host, calls, deadline);
+            super(deadline, host.callbacks());
             this.condition = condition;
         }
 
         @Override
-        void expire(long now) {
+        protected void expire(long now) {
             String notReady = host.scope().board().notReadyReason();
             end(() -> new DeadlinePassedException("The condition did not hold within the deadline of "
                     + Nanos.millis(deadline()) + " ms"
@@ -52,9 +56,14 @@ final class Waiters<S> {
         }
 
         @Override
-        void abort() {
+        protected void abort() {
             end(() -> host.exceptions()
                     .closed(RequestExceptions.NOT_READ, host.scope().stop().describeFailure()));
+        }
+
+        @Override
+        protected void onDelivery(@Nullable Throwable failure) {
+            calls.release(failure != null);
         }
 
         void onCompletion() {
@@ -66,31 +75,35 @@ final class Waiters<S> {
         }
     }
 
-    final OpenCalls calls;
+    private final OpenCalls<Waiter> calls;
     final Worker worker;
     private final RecordHost host;
     private final RecordSchema<S> schema;
     private final ServedState served;
-    private final Timer timer;
     private final ReadIndex<Waiter> index = new ReadIndex<>();
     private final Queue<Waiter> ended = new ConcurrentLinkedQueue<>();
+
+    private final List<Waiter> awaitingBarrier = new ArrayList<>();
+
+    /** Those whose barrier has completed, and that have not been tested. */
+    private final List<Waiter> confirmed = new ArrayList<>();
+
+    /** The failure of the latest barrier, or null. */
+    private CompletableFuture<@Nullable Throwable> barrier = CompletableFuture.completedFuture(null);
 
     /** The state on which every indexed condition is false. */
     private RecordState tested = RecordState.EMPTY;
 
     private volatile boolean awaitsState;
 
-    Waiters(RecordHost host, String name, String label, RecordSchema<S> schema, ServedState served, Timer timer) {
+    Waiters(RecordHost host, String name, String label, RecordSchema<S> schema, ServedState served) {
         this.host = host;
         this.schema = schema;
         this.served = served;
-        this.timer = timer;
-        this.calls = timer.newCalls("waiters of " + label);
-        this.worker = new Worker(host, name + "-await", this::step);
-        timer.watch(
-                worker,
-                "await stalled: a condition on " + label
-                        + " has not returned for 3 s, so its other waiters are not served");
+        this.calls = new OpenCalls<>(host, "waiters of " + label);
+        String stall =
+                "await stalled: a condition on " + label + " has not returned %s, so its other waiters are not served";
+        this.worker = new Worker(host, name + "-await", stall, this::step);
     }
 
     /** Any thread. */
@@ -103,14 +116,7 @@ final class Waiters<S> {
             return ZabFuture.failed(refusal);
         }
         waiter.future().onCompletion(waiter::onCompletion);
-        var _ = host.readBarrier(deadline, Lane.DIRECT_WAITING).whenComplete((_, failure) -> {
-            if (failure != null) {
-                waiter.end(() -> failure);
-            } else {
-                calls.offer(waiter);
-                worker.wake();
-            }
-        });
+        worker.wake();
         return waiter.future();
     }
 
@@ -121,29 +127,54 @@ final class Waiters<S> {
         }
     }
 
-    @SuppressWarnings("unchecked") // Only submit adds to the queue.
+    /** Ends all waiters, because the node closes. Any thread. */
+    void close() {
+        calls.close();
+        for (PendingAnswer each : host.callbacks().deadlines().open()) {
+            if (each instanceof Waiters<?>.Waiter waiter) {
+                waiter.abort();
+            }
+        }
+    }
+
+    /** One barrier serves all that have arrived. A cancelled waiter therefore leaves no request behind. */
+    private void advanceBarrier() {
+        if (barrier.isDone()) {
+            Throwable failure = barrier.join();
+            if (failure == null) {
+                confirmed.addAll(awaitingBarrier);
+            } else if (!(failure instanceof DeadlinePassedException)) {
+                awaitingBarrier.forEach(waiter -> waiter.end(() -> failure));
+            }
+            awaitingBarrier.removeIf(waiter -> failure == null || waiter.isDecided());
+            for (int left = host.requestsMax(); left > 0 && !calls.arrivals.isEmpty(); left--) {
+                Optional.ofNullable(calls.arrivals.poll()).ifPresent(awaitingBarrier::add);
+            }
+            if (!awaitingBarrier.isEmpty()) {
+                barrier =
+                        host.readBarrier(BARRIER_DEADLINE, Lane.DIRECT_WAITING).handle((_, thrown) -> thrown);
+                var _ = barrier.thenRun(worker::wake);
+            }
+        }
+    }
+
     private long step() {
         awaitsState = true;
         for (Waiter done = ended.poll(); done != null; done = ended.poll()) {
             index.remove(done);
         }
-        if (served.get() == null) {
-            return index.isEmpty() && !calls.hasArrivals() ? Worker.IDLE : ServedState.POLL_NANOS;
-        }
-        List<Waiter> arrived = new ArrayList<>();
-        for (Call next = calls.poll(); next != null; next = calls.poll()) {
-            arrived.add((Waiter) next);
-        }
-        RecordState head = served.get(); // It must be read after their barriers.
+        advanceBarrier();
+        RecordState head = served.get(); // It must be read after the barrier.
         if (head == null) {
-            arrived.forEach(calls::offer);
-            return 0;
+            confirmed.removeIf(Waiter::isDecided);
+            return Worker.IDLE;
         }
         long start = System.nanoTime();
         Set<Waiter> due = index.affectedBy(tested, head);
         due.forEach(waiter -> test(waiter, head));
         long worked = System.nanoTime() - start;
-        arrived.forEach(waiter -> test(waiter, head));
+        confirmed.forEach(waiter -> test(waiter, head));
+        confirmed.clear();
         tested = index.isEmpty() ? RecordState.EMPTY : head;
         awaitsState = !index.isEmpty();
         if (awaitsState && !due.isEmpty()) {
@@ -160,9 +191,8 @@ final class Waiters<S> {
         }
         ReadIndex.Reads reads = new ReadIndex.Reads();
         Optional<?> result;
-        worker.beginCall(false);
+        worker.calls.begin(waiter, reads::revoke);
         try {
-            timer.onCall();
             result = Objects.requireNonNull(
                     waiter.condition.apply(Views.of(schema, head, reads)),
                     "The condition returned null. Return Optional.empty() to go on waiting");
@@ -170,7 +200,7 @@ final class Waiters<S> {
             waiter.end(() -> thrown);
             return;
         } finally {
-            worker.endCall();
+            worker.calls.end();
             reads.close();
         }
         if (result.isEmpty()) {

@@ -9,20 +9,16 @@ final class Watches {
     private final RecordHost host;
     private final Collection<Watch> open;
     private final ServedState served;
-    private final Timer timer;
     private boolean loggedInStep;
 
     /** @param open a concurrent collection */
-    Watches(RecordHost host, String name, String label, Collection<Watch> open, ServedState served, Timer timer) {
+    Watches(RecordHost host, String name, String label, Collection<Watch> open, ServedState served) {
         this.host = host;
         this.open = open;
         this.served = served;
-        this.timer = timer;
-        this.worker = new Worker(host, name + "-watch", this::step);
-        timer.watch(
-                worker,
-                "watch stalled: a listener of " + label
-                        + " has not returned for 3 s, so its watches get no further changes");
+        String stall =
+                "watch stalled: a listener of " + label + " has not returned %s, so its watches get no further changes";
+        this.worker = new Worker(host, name + "-watch", stall, this::step);
     }
 
     /** Apply thread. */
@@ -37,7 +33,7 @@ final class Watches {
         for (Watch watch : open) {
             RecordState head = served.get();
             if (head == null) {
-                return ServedState.POLL_NANOS;
+                break;
             }
             watch.report(head, listener -> call(watch, listener));
         }
@@ -45,9 +41,8 @@ final class Watches {
     }
 
     private void call(Watch watch, Runnable listener) {
-        worker.beginCall(false);
+        worker.calls.begin(null, () -> {});
         try {
-            timer.onCall();
             listener.run();
         } catch (Throwable thrown) {
             if (!loggedInStep) {
@@ -60,7 +55,7 @@ final class Watches {
                                 thrown);
             }
         } finally {
-            worker.endCall();
+            worker.calls.end();
         }
     }
 }

@@ -3,11 +3,10 @@ package io.zab.runtime.record;
 import io.zab.concurrent.Waiting;
 import io.zab.concurrent.Wakeups;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/** A platform thread of a record, which repeats one step whenever it is woken. Waking it takes no lock. */
+/** A platform thread of a record, which repeats one step whenever it is woken, also by its node's status. Waking it takes no lock. */
 public final class Worker {
     /** A step's result if it need not run again until the worker is woken. */
     static final long IDLE = Long.MAX_VALUE;
@@ -27,6 +26,7 @@ public final class Worker {
         }
     }
 
+    final ApplicationCalls calls;
     private final RecordHost host;
     private final LongSupplier step;
     private final Runner thread;
@@ -35,20 +35,26 @@ public final class Worker {
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** Counts the starts and the ends of the application's calls, so it is odd during one. */
-    private final AtomicLong calls = new AtomicLong();
-
-    /** @param step returns the nanoseconds after which it is to run again, or {@link #IDLE} */
-    Worker(RecordHost host, String role, LongSupplier step) {
+    /**
+     * @param stall says what has stalled, with "%s" for how long, and the consequence
+     * @param step returns the nanoseconds after which it is to run again, or {@link #IDLE}
+     */
+    Worker(RecordHost host, String role, String stall, LongSupplier step) {
         this.host = host;
         this.step = step;
         this.thread = new Runner(host.scope().log().threadName(role));
         this.unpark = () -> LockSupport.unpark(thread);
+        this.calls = new ApplicationCalls(host, thread, stall);
+        host.scope().board().onChange(this::wake);
     }
 
     /** Returns whether the caller is the function of an update, of any record in this process. */
     public static boolean isInUpdate() {
         return Thread.currentThread() instanceof Runner runner && runner.inUpdate;
+    }
+
+    void setInUpdate(boolean inUpdate) {
+        thread.inUpdate = inUpdate;
     }
 
     /** Starts the thread unless it runs. If that throws, a later call tries again. */
@@ -94,26 +100,6 @@ public final class Worker {
             LockSupport.parkNanos(this, left);
             Thread.interrupted();
         }
-    }
-
-    /** Marks the start of the application's code. */
-    void beginCall(boolean update) {
-        thread.inUpdate = update;
-        calls.incrementAndGet();
-    }
-
-    void endCall() {
-        thread.inUpdate = false;
-        calls.incrementAndGet();
-        Thread.interrupted(); // One caller's interrupt must not reach the next.
-    }
-
-    long calls() {
-        return calls.get();
-    }
-
-    Thread thread() {
-        return thread;
     }
 
     boolean isCurrent() {

@@ -1,5 +1,5 @@
 /**
- * Runs a replicated record on a node: its threads, deadlines, waiters and watches. They share only lock-free structures with
+ * Runs a replicated record on a node: its threads, updates, waiters and watches. They share only lock-free structures with
  * the callers and the apply thread.
  *
  * <p>Start reading at {@link io.zab.runtime.record.MountedRecord}.

@@ -58,14 +58,18 @@ public final class RequestExceptions {
      * @param local whether it is a local read, which has a separate limit
      */
     public ZabException overloaded(String prefix, boolean local, String how) {
-        String taken = local
-                ? permits.localReads() + " local reads of " + nodeLabel() + " are outstanding, and the limit is "
-                        + permits.requestsMax()
-                : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
-                        + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
-                        + permits.bytesMax() + " bytes";
-        return new OverloadedException(
-                prefix + taken + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
+        return local
+                ? overloaded(prefix, permits.localReads() + " local reads of " + nodeLabel(), how)
+                : overloaded(
+                        prefix,
+                        permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel(),
+                        " requests or " + permits.bytesMax() + " bytes" + how);
+    }
+
+    /** @param taken the number and the kind of the outstanding operations */
+    public ZabException overloaded(String prefix, String taken, String how) {
+        return new OverloadedException(prefix + taken + " are outstanding, and the limit is " + permits.requestsMax()
+                + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
     }
 
     public ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {

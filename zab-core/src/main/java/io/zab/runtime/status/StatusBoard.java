@@ -17,8 +17,12 @@ import io.zab.runtime.support.OutstandingRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +73,8 @@ public final class StatusBoard {
     private volatile List<RoleChange> roleChanges = List.of();
     private volatile List<FailoverStep> steps = List.of();
     private final Signal changed = new Signal();
+    private final List<Runnable> changeListeners = new CopyOnWriteArrayList<>();
+    private final Map<Thread, String> stuckCalls = new ConcurrentHashMap<>();
 
     /**
      * Creates a board.
@@ -107,14 +113,35 @@ public final class StatusBoard {
         }
         published = new Published(peer, nowNanos);
         peerErrors.dropStale(peer);
-        if (before.ready() != peer.ready() || before.role() != peer.role()) {
-            changed.wakeAll();
+        if (before.ready() != peer.ready()
+                || before.role() != peer.role()
+                || before.established() != peer.established()) {
+            publishChange();
         }
+    }
+
+    /** Reports that the node's readiness, role or standing, or the versions of its mounts, may have changed. Any thread. */
+    public void publishChange() {
+        changed.wakeAll();
+        changeListeners.forEach(Runnable::run);
+    }
+
+    /** Adds a listener of {@link #publishChange}, which must not block. */
+    public void onChange(Runnable listener) {
+        changeListeners.add(listener);
+    }
+
+    /** Waits until the condition holds after a {@link #publishChange}, at most until a {@link System#nanoTime}. */
+    public boolean await(long untilNanos, BooleanSupplier condition) throws InterruptedException {
+        return changed.await(untilNanos, condition);
     }
 
     /** Records that the peer is ready, whatever its standing. Protocol thread. */
     public void publishCaughtUp() {
-        caughtUp = true;
+        if (!caughtUp) {
+            caughtUp = true;
+            publishChange();
+        }
     }
 
     /** Publishes the progress of a leader's observers. Protocol thread. */
@@ -145,6 +172,11 @@ public final class StatusBoard {
     /** Publishes why this running node needs a restart, or null. Log thread. */
     public void publishLivenessProblem(@Nullable String reason) {
         livenessProblem = reason;
+    }
+
+    /** Publishes why this thread's call of the application needs a restart, or null. Protocol thread. */
+    public void publishStuckCall(Thread thread, @Nullable String reason) {
+        stuckCalls.compute(thread, (_, _) -> reason);
     }
 
     public void publishBlocked(List<PeerId> peers) {
@@ -178,7 +210,7 @@ public final class StatusBoard {
     public void publishStanding(Standing next, @Nullable String suspendedReason) {
         suspended = suspendedReason;
         standing = next;
-        changed.wakeAll();
+        publishChange();
     }
 
     public Standing standing() {
@@ -222,7 +254,7 @@ public final class StatusBoard {
     /** Publishes the failure that stopped the node. */
     public void publishFailure(Throwable cause) {
         failure = cause;
-        changed.wakeAll();
+        publishChange();
     }
 
     // ---- Read by any thread
@@ -263,7 +295,7 @@ public final class StatusBoard {
     }
 
     public @Nullable String livenessProblem() {
-        return livenessProblem;
+        return stuckCalls.values().stream().findAny().orElse(livenessProblem);
     }
 
     public Members members() {

@@ -145,12 +145,17 @@ public final class NodeMetrics implements NodeListener {
         if (!isStalled) {
             stalled.remove(stall);
         } else if (stalled.add(stall)) {
-            JfrEvents jfr = recording.events();
-            if (jfr != null) {
-                jfr.onStall(stall);
-            }
-            publish(listener -> listener.onStall(stall));
+            onStall(stall);
         }
+    }
+
+    /** Protocol thread. */
+    public void onStall(Stall stall) {
+        JfrEvents jfr = recording.events();
+        if (jfr != null) {
+            jfr.onStall(stall);
+        }
+        publish(listener -> listener.onStall(stall));
     }
 
     @Override
