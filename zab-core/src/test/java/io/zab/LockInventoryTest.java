@@ -33,7 +33,7 @@ class LockInventoryTest {
             new Safe(
                     "An application's thread is pinned while it takes the lock, and zab's own threads take it directly",
                     """
-                    core/Pinned core/PeerErrors core/UpgradeRequests core/UsedInstances core/OpenReads core/OpenViews core/Queries
+                    core/Pinned core/LogQueue core/PeerErrors core/UpgradeRequests core/UsedInstances core/OpenReads core/OpenViews core/Queries
                     recipes/RecipeProcess recipes/CallbackPool recipes/CallbackQueue recipes/HandlerPool
                     sqlite/QueryAdmission sqlite/WriteAheadLog zookeeper/Inbox zookeeper/Metrics
                     """),
@@ -85,13 +85,11 @@ class LockInventoryTest {
                     """));
 
     private static final List<Safe> DIRECT_LOGGERS = List.of(
-            new Safe("It is the relay's logger", "core/RelayedLogger"),
+            new Safe("It logs through the queue, or for it", "core/RelayedLogger core/LogQueue core/RuntimeMark zookeeper/AuditLog"),
             new Safe("It logs before a node runs, or in a tool without one", """
                     core/BackupRestore core/OfflineReplay core/PeerList core/Recovery core/SourceCheck core/ZabNodeBuilder
                     sqlite/DriverVersion sqlite/ExistingFile sqlite/NativeLibrary transport-netty/Libraries
                     """),
-            new Safe("It logs on the thread of a request, without a lock", "recipes/Audit"),
-            new Safe("It logs only for tests", "core/RuntimeMark"),
             new Safe("It logs on a thread that writes a snapshot", "core/StreamedValue"));
 
     @Test
@@ -106,7 +104,7 @@ class LockInventoryTest {
     }
 
     @Test
-    void codeOfARunningNodeLogsThroughTheRelay() throws IOException {
+    void codeOfARunningNodeLogsThroughTheQueue() throws IOException {
         assertThat(classesWith(Pattern.compile("LoggerFactory\\.getLogger"), NODE_MODULES))
                 .as("Use RelayedLogger.of, unless no thread that renews, elects or applies logs there")
                 .containsExactlyInAnyOrderElementsOf(classesOf(DIRECT_LOGGERS));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * blocks and wakes as a platform thread does. A platform thread just runs the action.
  *
  * <p>The action occupies a carrier, so it must be short and must never wait for another virtual thread. Each virtual thread must
- * therefore be pinned for every lock that the action takes.
+ * therefore be pinned for every lock that the action takes. On any thread, the action's log lines are queued.
  */
 public final class Pinned {
     /** The JVM cannot unmount a thread whose stack it is walking. {@code PinnedTest} checks that. */
@@ -42,9 +42,9 @@ public final class Pinned {
     /** Runs the action on the calling thread, which is not unmounted meanwhile. */
     @SuppressWarnings("unchecked") // The walker passes on a checked exception too, and this method declares it.
     public static <T, E extends Exception> T call(Call<T, E> action) throws E {
-        return Thread.currentThread().isVirtual()
+        return RelayedLogger.<T, E>withoutWaiting(() -> Thread.currentThread().isVirtual()
                 ? WALKER.walk(_ -> ((Call<T, RuntimeException>) action).call())
-                : action.call();
+                : action.call());
     }
 
     /** Like {@link #call}, without a result. */

@@ -9,23 +9,32 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.MarkerIgnoringBase;
 import org.slf4j.helpers.MessageFormatter;
 
-/** The logger for code that can run on a thread that renews, elects or applies. It writes through the {@link LogRelay}, without markers. */
+/**
+ * The logger for code that can run on zab's threads, or under a lock that they need. There it adds its lines to the {@link LogQueue}.
+ * An application's thread otherwise logs directly. It ignores markers.
+ */
 // A logger is serialized as its name. The successor of the base class is missing in SLF4J 1.7, which applications may
 // bring.
 @SuppressWarnings({"serial", "deprecation"})
 public final class RelayedLogger extends MarkerIgnoringBase {
-    private final transient Logger target;
-    private final transient LogRelay.Patience patience;
+    /** The name of each of zab's threads begins with this. */
+    private static final String OWN_THREADS = "zab-";
 
-    private RelayedLogger(Logger target, LogRelay.Patience patience) {
-        this.patience = patience;
+    /** An estimate for a stack trace. */
+    private static final int BYTES_PER_CAUSE = 4096;
+
+    private static final ScopedValue<Boolean> MUST_NOT_WAIT = ScopedValue.newInstance();
+
+    private final transient Logger target;
+
+    private RelayedLogger(Logger target) {
         this.target = target;
         this.name = target.getName();
     }
 
     /** Like {@link LoggerFactory#getLogger(String)}. */
     public static Logger of(String name) {
-        return new RelayedLogger(LoggerFactory.getLogger(name), LogRelay.Patience.SHORT);
+        return new RelayedLogger(LoggerFactory.getLogger(name));
     }
 
     /** Like {@link LoggerFactory#getLogger(Class)}. */
@@ -33,9 +42,9 @@ public final class RelayedLogger extends MarkerIgnoringBase {
         return of(type.getName());
     }
 
-    /** Like {@link #of(String)}, but a slow appender delays the caller, so that no lines pile up that an exit would lose. */
-    public static Logger forAudit(String name) {
-        return new RelayedLogger(LoggerFactory.getLogger(name), LogRelay.Patience.LONG);
+    /** Runs an action that zab's threads may wait for, so that its lines are queued on any thread. */
+    public static <T, E extends Exception> T withoutWaiting(ScopedValue.CallableOp<T, E> action) throws E {
+        return ScopedValue.where(MUST_NOT_WAIT, true).call(action);
     }
 
     /** As in SLF4J, a last argument that is an exception is the line's cause. */
@@ -43,29 +52,38 @@ public final class RelayedLogger extends MarkerIgnoringBase {
         if (!enabled) {
             return;
         }
+        Thread caller = Thread.currentThread();
+        if (!MUST_NOT_WAIT.isBound() && !caller.getName().startsWith(OWN_THREADS)) {
+            write(level, pattern, arguments);
+            return;
+        }
         Object[] values = new Object[arguments.length];
+        long bytes = pattern.length();
         for (int i = 0; i < values.length; i++) {
             // The caller may change its arguments before the line is written.
             values[i] = i == values.length - 1 && arguments[i] instanceof Throwable cause
                     ? cause
                     : MessageFormatter.arrayFormat("{}", new Object[] {arguments[i]}, null)
                             .getMessage();
+            bytes += values[i] instanceof String text ? text.length() : BYTES_PER_CAUSE;
         }
         Map<String, String> context = MDC.getCopyOfContextMap();
-        Thread caller = Thread.currentThread();
-        Runnable line = () -> {
+        LogQueue.SHARED.add(1, bytes, () -> {
             if (!caller.equals(Thread.currentThread())) {
                 MDC.setContextMap(context == null ? Map.of() : context);
             }
-            switch (level) {
-                case ERROR -> target.error(pattern, values);
-                case WARN -> target.warn(pattern, values);
-                case INFO -> target.info(pattern, values);
-                case DEBUG -> target.debug(pattern, values);
-                case TRACE -> target.trace(pattern, values);
-            }
-        };
-        LogRelay.write(line, patience);
+            write(level, pattern, values);
+        });
+    }
+
+    private void write(Level level, String pattern, @Nullable Object[] values) {
+        switch (level) {
+            case ERROR -> target.error(pattern, values);
+            case WARN -> target.warn(pattern, values);
+            case INFO -> target.info(pattern, values);
+            case DEBUG -> target.debug(pattern, values);
+            case TRACE -> target.trace(pattern, values);
+        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 /**
  * The futures that zab returns, its blocking waits, and the detection of stalls. Internal: zab's modules
- * share it, and it depends only on the JDK and slf4j. {@code Pinned}, {@code Signal} and {@code LogRelay} keep zab's threads from
+ * share it, and it depends only on the JDK and slf4j. {@code Pinned}, {@code Signal} and {@code LogQueue} keep zab's threads from
  * waiting for a virtual thread. {@code ZabFuture} has two jobs.
  *
  * <p><b>A wait depends on no other thread.</b> zab's threads only store a future's completion in its {@code Request}.

@@ -1,6 +1,6 @@
 package io.zab.runtime;
 
-import io.zab.concurrent.LogRelay;
+import io.zab.concurrent.LogQueue;
 import io.zab.concurrent.Waiting;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.log.LogThread;
@@ -54,7 +54,7 @@ final class NodeThreads {
             try {
                 protocol.run();
             } finally {
-                LogRelay.release();
+                LogQueue.SHARED.release();
             }
         });
         this.log = Threads.daemon(nodeLog.threadName("log"), () -> run(log, stop));
@@ -83,16 +83,16 @@ final class NodeThreads {
     }
 
     void start() {
-        if (callback != null) {
-            callback.start();
-        }
-        log.start();
-        apply.start();
-        LogRelay.retain();
+        LogQueue.SHARED.retain();
         try {
+            if (callback != null) {
+                callback.start();
+            }
+            log.start();
+            apply.start();
             protocol.start();
         } catch (OutOfMemoryError threadLimit) {
-            LogRelay.release();
+            LogQueue.SHARED.release();
             throw threadLimit;
         }
         try {
@@ -160,6 +160,7 @@ final class NodeThreads {
                             + Waiting.at(thread),
                     null);
         }
+        LogQueue.SHARED.flushAtClose();
     }
 
     /** Waits for a thread, interrupting it at {@code interruptAt} if that is before {@code end}. */
@@ -185,7 +186,7 @@ final class NodeThreads {
             try {
                 if (!Waiting.forEnd(protocol, System.nanoTime() + limit.toNanos() / CHECKS_PER_LIMIT)) {
                     String warning = "callback blocked: a call that this node waits for has not returned for over "
-                            + limit.toMillis() + " ms. A MetricsListener, MountListener or log appender must return at"
+                            + limit.toMillis() + " ms. A MetricsListener or MountListener must return at"
                             + " once, so move long work to a thread of your own. ";
                     log.watchdog().check(CHECKS_PER_LIMIT, 0, thread -> log.warn(warning + thread, null));
                 }

@@ -144,7 +144,20 @@ final class StatusPublisher {
         effects.publishEvents(this::notifyListeners);
     }
 
-    void notifyListeners(Consumer<NodeListener> event) {
+    /** The application may exit when it is notified, so its callback waits for the log. The mounts must end their holds at once. */
+    void notifyOfFatalError(Throwable failure) {
+        mountEvents.publish(listener -> listener.onFatalError(failure));
+        callbacks.notifyListener(listener -> {
+            try {
+                scope.stop().awaitFailureLogged();
+            } finally {
+                listener.onFatalError(failure);
+            }
+        });
+        scope.log().metrics().onFatalError(failure);
+    }
+
+    private void notifyListeners(Consumer<NodeListener> event) {
         mountEvents.publish(event);
         callbacks.notifyListener(event);
         event.accept(scope.log().metrics());

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -143,8 +144,13 @@ class FirstMistakesTest {
         try (var _ = builder().mount(after).start()) {
             assertThat(after.<Long>read(state -> state.balance).get()).isEqualTo(7);
         }
-        assertThat(problems).isEmpty();
+        assertNoProblem();
     }
+
+    private void assertNoProblem() {
+LogQueue.SHARED.flush(Duration.ofMinutes(1));
+assertThat(problems).isEmpty();
+}
 
     @Test
     void emptySnapshotIsReportedAfterTheFirstCommandAndLosesNothing() throws Exception {
@@ -214,7 +220,7 @@ class FirstMistakesTest {
             after.propose(1L).get();
         }
         assertThat(second.snapshots.availablePermits()).isZero();
-        assertThat(problems).isEmpty();
+        assertNoProblem();
     }
 
     @Test
@@ -281,7 +287,7 @@ class FirstMistakesTest {
                 .hasMessage("not today");
 
         assertThat(deposit(singleton, 21)).isEqualTo(21);
-        assertThat(problems).isEmpty();
+        assertNoProblem();
     }
 
     @Test
@@ -352,7 +358,7 @@ class FirstMistakesTest {
         builder().mount(mount(new Equal())).start().close();
         builder().mount(mount(new Equal())).start().close();
 
-        assertThat(problems).isEmpty();
+        assertNoProblem();
     }
 
     @Test
@@ -370,7 +376,7 @@ class FirstMistakesTest {
                 .mount(mount(new Account()))
                 .addListener(new Throwing("added", calls))
                 .listener(new Throwing("replaced", calls));
-        assertThat(problems).isEmpty();
+        assertNoProblem();
 
         builder.listener(new Throwing("set", calls)).addListener(new NodeListener() {
             @Override

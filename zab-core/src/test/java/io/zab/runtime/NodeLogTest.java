@@ -3,6 +3,7 @@ package io.zab.runtime;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -60,6 +61,11 @@ class NodeLogTest {
         logger.setAdditive(true);
     }
 
+    private List<String> logged() {
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
+        return lines;
+    }
+
     @Test
     void voterChangeWarnsOfAnEvenCountAndOfAnOutdatedList() {
         try (RuntimeCluster cluster = new RuntimeCluster("growing", 2)) {
@@ -67,7 +73,7 @@ class NodeLogTest {
             cluster.leader();
             cluster.start(2, ZabNodeBuilder::dynamicMembership);
             cluster.awaitAllReady();
-            assertThat(lines).noneMatch(line -> line.contains("peers(...) lists") || line.contains("learner"));
+            assertThat(logged()).noneMatch(line -> line.contains("peers(...) lists") || line.contains("learner"));
 
             cluster.node(1)
                     .admin()
@@ -78,7 +84,7 @@ class NodeLogTest {
                     "the warning",
                     () -> lines.contains("WARN [growing/1] peers(...) lists [1], but the voters are"
                             + " [1, 2]. Before the next start, set it to 1=a:7400,2=<host>:<port>"));
-            assertThat(lines).anyMatch(line -> line.startsWith("WARN [growing/1] the cluster has 2 voters"));
+            assertThat(logged()).anyMatch(line -> line.startsWith("WARN [growing/1] the cluster has 2 voters"));
         }
     }
 
@@ -91,7 +97,7 @@ class NodeLogTest {
             cluster.start(1, ZabNodeBuilder::dynamicMembership);
 
             cluster.await("the advice", () -> lines.stream().anyMatch(line -> line.contains("peers(...) lists")));
-            assertThat(lines)
+            assertThat(logged())
                     .filteredOn(line -> line.contains("peers(...) lists"))
                     .containsExactly(
                             "WARN [growing/1] peers(...) lists [1, 2], but the voters are [1]. If [2] are meant"
@@ -131,7 +137,7 @@ class NodeLogTest {
 
             String warning = "WARN [replaced/1] peers(...) lists [1, 2, 3], but the voters are [1, 2, 4]";
             cluster.await("the advice", () -> lines.stream().anyMatch(line -> line.startsWith(warning)));
-            assertThat(lines)
+            assertThat(logged())
                     .filteredOn(line -> line.startsWith(warning))
                     .allMatch(line -> line.contains("set it to 1=a:1,2=b:1,4="));
         }
@@ -150,7 +156,7 @@ class NodeLogTest {
             cluster.start(3, ZabNodeBuilder::followPeers);
 
             cluster.await("the change", () -> lines.contains("INFO [following/1] voters=[1, 2, 3]"));
-            assertThat(lines).noneMatch(line -> line.contains("with a voter change"));
+            assertThat(logged()).noneMatch(line -> line.contains("with a voter change"));
         }
     }
 
@@ -173,7 +179,7 @@ class NodeLogTest {
                             .allMatch(start ->
                                     lines.stream().anyMatch(line -> line.startsWith(start + "2 of 3 peers known"))));
 
-            assertThat(lines).filteredOn(line -> line.startsWith(prefix)).doesNotHaveDuplicates();
+            assertThat(logged()).filteredOn(line -> line.startsWith(prefix)).doesNotHaveDuplicates();
         }
     }
 
@@ -183,7 +189,7 @@ class NodeLogTest {
             int leader = cluster.leader();
             cluster.node(leader).propose(bytes("x")).get(20, TimeUnit.SECONDS);
 
-            assertThat(lines)
+            assertThat(logged())
                     .filteredOn(line -> line.startsWith("INFO [roles/" + leader + "] role="))
                     .hasSize(cluster.node(leader).status().roleChanges().size())
                     .last()
@@ -200,7 +206,7 @@ class NodeLogTest {
             long epoch = cluster.node(leader).status().epoch();
 
             for (int id : cluster.ids()) {
-                assertThat(lines)
+                assertThat(logged())
                         .filteredOn(line -> line.startsWith("INFO [serves/" + id + "] ready="))
                         .last()
                         .asString()
@@ -220,7 +226,7 @@ class NodeLogTest {
             log.warnRateLimited("kind b", "trouble b");
         }
 
-        assertThat(lines).containsExactly("WARN [limited/1] trouble a", "WARN [limited/1] trouble b");
+        assertThat(logged()).containsExactly("WARN [limited/1] trouble a", "WARN [limited/1] trouble b");
     }
 
     @Test
@@ -270,7 +276,7 @@ class NodeLogTest {
             start(cluster, follower, root);
 
             cluster.await("it stops", () -> cluster.node(follower).status().failure() != null);
-            assertThat(lines)
+            assertThat(logged())
                     .filteredOn(line ->
                             line.startsWith("WARN [put-back/" + leader + "] peer " + follower + " is rejected: "))
                     .singleElement()

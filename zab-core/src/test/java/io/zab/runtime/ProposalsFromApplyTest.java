@@ -2,6 +2,7 @@ package io.zab.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -94,6 +95,11 @@ class ProposalsFromApplyTest {
         logger.detachAppender(appender);
     }
 
+    private List<String> logged() {
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
+        return errors;
+    }
+
     @Test
     void refusesProposalsToEveryMountAndLogsOneError() {
         var other = newMount(2);
@@ -108,7 +114,7 @@ class ProposalsFromApplyTest {
         assertRefused(3);
         assertThat(sum.propose(0L).join()).isEqualTo(3 * TRIGGER);
         assertThat(other.propose(0L).join()).isZero();
-        assertThat(errors).singleElement().asString().contains("apply", "a task on the leader");
+        assertThat(logged()).singleElement().asString().contains("apply", "a task on the leader");
     }
 
     @Test
@@ -199,7 +205,7 @@ class ProposalsFromApplyTest {
 
         assertThat(thread.join()).endsWith("apply");
         assertThat(next.join()).isEqualTo(TRIGGER + 1);
-        assertThat(errors).isEmpty();
+        assertThat(logged()).isEmpty();
     }
 
     @Test
@@ -212,7 +218,7 @@ class ProposalsFromApplyTest {
         sum.propose(TRIGGER).join();
 
         assertThat(next.join()).isEqualTo(TRIGGER + 1);
-        assertThat(errors).isEmpty();
+        assertThat(logged()).isEmpty();
     }
 
     @Test

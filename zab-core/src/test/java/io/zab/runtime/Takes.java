@@ -2,6 +2,8 @@ package io.zab.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -46,6 +48,7 @@ public @interface Takes {
 
         @Override
         public void afterEach(ExtensionContext test) {
+            LogQueue.SHARED.flush(Duration.ofMinutes(1));
             logger.detachAppender(this);
             logger.setLevel(null);
             logger.setAdditive(true);

@@ -1,11 +1,11 @@
 package io.zab.server;
 
+import io.zab.server.program.ProcessOutput;
 import io.zab.http.internal.http.HttpServer;
 import io.zab.server.cli.ServerCommands;
 import io.zab.server.client.NodeClient;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
-import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 
@@ -24,11 +24,11 @@ public final class Main {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         // Otherwise Netty loads Flight Recorder.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-        System.setOut(new PrintStream(System.out, true, Terminal.charset()));
-        System.setErr(new PrintStream(System.err, true, Terminal.charset()));
+        ProcessOutput.install();
         int status = command.applyAsInt(new Terminal(System.out, System.err));
         // A shutdown hook would be too early: after a signal, a command still needs its client to release a lock.
         NodeClient.stopAll();
+        ProcessOutput.flushAtExit();
         System.exit(status);
     }
 

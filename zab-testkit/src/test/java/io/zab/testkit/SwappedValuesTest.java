@@ -2,6 +2,8 @@ package io.zab.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -136,6 +138,7 @@ class SwappedValuesTest {
     }
 
     private void assertWarnings(int count) {
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
         assertThat(events.list)
                 .filteredOn(
                         event -> event.getFormattedMessage().contains(getClass().getName()))

@@ -1,5 +1,6 @@
 package io.zab.runtime.support;
 
+import io.zab.concurrent.LogQueue;
 import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.RoleChange;
@@ -97,9 +98,9 @@ public final class NodeLog {
         write(Level.DEBUG, format, values);
     }
 
-    /** Logs that the node has failed, or needs an operator before it is restarted. */
+    /** Logs that the node has failed, or needs an operator before it is restarted. The line overtakes those that wait. */
     public void fatal(String text, @Nullable Throwable cause) {
-        write(Level.ERROR, "{}", text, cause);
+        LogQueue.urgently(() -> write(Level.ERROR, "{}", text, cause));
     }
 
     /** Logs a mistake of the application that can lose data, although the node keeps running. */

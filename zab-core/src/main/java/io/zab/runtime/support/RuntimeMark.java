@@ -1,5 +1,6 @@
 package io.zab.runtime.support;
 
+import io.zab.concurrent.LogQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +60,9 @@ public enum RuntimeMark {
 
     public void hit() {
         try {
-            LOG.trace("mark={}", this);
+            if (LOG.isTraceEnabled()) {
+                LogQueue.SHARED.add(1, 0, () -> LOG.trace("mark={}", this));
+            }
         } catch (RuntimeException | Error _) {
             // As in NodeLog, a failing logger must not stop a node.
         }

@@ -1,5 +1,10 @@
 package io.zab.runtime.support;
 
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import io.zab.concurrent.Waiting;
+import io.zab.concurrent.LogQueue;
 import io.zab.Reason;
 import io.zab.ZabException;
 import io.zab.concurrent.ThreadLimit;
@@ -17,11 +22,16 @@ public final class StopSignal implements FatalErrorHandler {
     public record Stop(
             Reason reason, @Nullable String what, @Nullable Throwable failure) {}
 
+    /** It ends before a close interrupts the callbacks. */
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final Mailbox<Input> mailbox;
     private final String nodeLabel;
     private final NodeLog log;
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
     private final Stop preallocatedStop;
+    /** Opens once the failure's line is queued, which may be after the protocol thread has seen the failure. */
+    private final CountDownLatch logged = new CountDownLatch(1);
 
     public StopSignal(Mailbox<Input> mailbox, String nodeLabel, NodeLog log) {
         this.mailbox = mailbox;
@@ -56,7 +66,11 @@ public final class StopSignal implements FatalErrorHandler {
                             + what,
                     cause);
         } else if (request(new Stop(reason, what, new ZabException(nodeLabel + " has stopped: " + what, cause)))) {
-            log.fatal("stopped, reason=" + reason + ": " + what, cause);
+            try {
+                log.fatal("stopped, reason=" + reason + ": " + what, cause);
+            } finally {
+                logged.countDown();
+            }
         } else {
             log.debug("failed after it was stopped: {}", what);
         }
@@ -67,7 +81,16 @@ public final class StopSignal implements FatalErrorHandler {
      * a preallocated one, which the protocol thread sees in its next round.
      */
     public void onThreadExit() {
-        stop.compareAndSet(null, preallocatedStop);
+        if (stop.compareAndSet(null, preallocatedStop)) {
+            logged.countDown();
+        }
+    }
+
+    /** Waits until the log has the line of the failure, unless the log stays blocked. */
+    public void awaitFailureLogged() {
+        long until = System.nanoTime() + LOG_NANOS;
+        Waiting.uninterruptibly(until, left -> logged.await(left, TimeUnit.NANOSECONDS));
+        LogQueue.SHARED.flush(Duration.ofNanos(until - System.nanoTime()));
     }
 
     /** Stops the node because one of its components cannot go on. Never throws, even when out of memory. */

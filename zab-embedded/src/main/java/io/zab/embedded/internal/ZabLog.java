@@ -1,12 +1,13 @@
 package io.zab.embedded.internal;
 
+import io.zab.concurrent.RelayedLogger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The logger of a start from settings. It has the entry class's name, by which users configure it. */
 public final class ZabLog {
-    public static final Logger LOG = LoggerFactory.getLogger("io.zab.embedded.Zab");
+    public static final Logger LOG = RelayedLogger.of("io.zab.embedded.Zab");
 
     private ZabLog() {}
 

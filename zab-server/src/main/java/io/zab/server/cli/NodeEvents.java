@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import io.zab.concurrent.LogQueue;
 import io.zab.NodeListener;
 import io.zab.Reason;
 import io.zab.Role;
@@ -115,7 +116,8 @@ final class NodeEvents implements NodeListener {
 
     @Override
     public void onFatalError(@Nullable Throwable cause) {
-        terminal.err().println(cause == null ? "The node stopped for an unknown reason" : cause.getMessage());
+        String text = cause == null ? "The node stopped for an unknown reason" : cause.getMessage();
+        LogQueue.urgently(() -> terminal.err().println(text));
         exit.accept(dataUnusable ? ExitStatus.DATA_UNUSABLE : ExitStatus.FAILED);
     }
 

@@ -1,5 +1,6 @@
 package io.zab.server.threads;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -90,6 +91,7 @@ public final class ThreadedRuns extends AppenderBase<ILoggingEvent> {
             return failed;
         } finally {
             drivers.shutdownNow();
+            LogQueue.SHARED.flush(Duration.ofMinutes(1));
             marks.detachAppender(this);
             marks.setLevel(null);
             marks.setAdditive(true);

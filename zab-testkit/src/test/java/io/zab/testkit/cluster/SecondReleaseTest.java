@@ -3,6 +3,7 @@ package io.zab.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -200,6 +201,11 @@ class SecondReleaseTest {
                 .hasMessageNotContaining("Mark it with");
     }
 
+    private List<String> logged() {
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
+        return warnings;
+    }
+
     @Test
     void commandThatNoQuorumCanReadIsRefusedUntilTheNodesAreUpgraded() {
         deploy(Extended.class, 1);
@@ -258,7 +264,7 @@ class SecondReleaseTest {
         cluster.awaitConverged();
 
         assertThat(propose(1, new Extended.Clear()).join()).isEqualTo(2);
-        assertThat(warnings).anyMatch(line -> line.contains("peers [3] run a release that cannot read"));
+        assertThat(logged()).anyMatch(line -> line.contains("peers [3] run a release that cannot read"));
     }
 
     @Test
@@ -278,7 +284,7 @@ class SecondReleaseTest {
 
         deploy(First.class, 1);
         assertThat(propose(1, new First.Link("b", "c")).join()).isEqualTo(2);
-        assertThat(warnings).noneMatch(line -> line.contains("misread"));
+        assertThat(logged()).noneMatch(line -> line.contains("misread"));
     }
 
     @Test
@@ -299,7 +305,7 @@ class SecondReleaseTest {
         propose(2, new First.Link("c", "d")).join();
         deploy(First.class, 1);
 
-        assertThat(warnings).noneMatch(line -> line.contains("misread"));
+        assertThat(logged()).noneMatch(line -> line.contains("misread"));
     }
 
     @Test
@@ -312,7 +318,7 @@ class SecondReleaseTest {
         assertThat(propose(3, new Colored.Link("b", "c")).join()).isEqualTo(2);
         deploy(Colored.class, 2);
         assertThat(propose(2, new Colored.Link("c", "d")).join()).isEqualTo(3);
-        assertThat(warnings).noneMatch(line -> line.contains("misread"));
+        assertThat(logged()).noneMatch(line -> line.contains("misread"));
     }
 
     @Test
@@ -320,7 +326,7 @@ class SecondReleaseTest {
         deploy(Renamed.class, 1);
         propose(1, new Renamed.Edge("b", "c")).join();
         deploy(First.class, 1);
-        assertThat(warnings).noneMatch(line -> line.contains("misread"));
+        assertThat(logged()).noneMatch(line -> line.contains("misread"));
 
         deployWithoutLayoutFile(Swapped.class, 1);
         assertThatThrownBy(propose(1, new Swapped.Link("d", "c"))::join)
@@ -333,7 +339,7 @@ class SecondReleaseTest {
         deployWithoutLayoutFile(Swapped.class, 2);
         cluster.awaitConverged();
         assertThat(propose(2, new Swapped.Link("e", "d")).join()).isEqualTo(5);
-        assertThat(warnings)
+        assertThat(logged())
                 .anyMatch(line -> line.contains("may misread the commands") && line.contains("Link.parent moved"));
     }
 

@@ -2,6 +2,8 @@ package io.zab.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -78,6 +80,7 @@ class ClosingTest {
         }
         caller.get();
 
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
         assertThat(log.list)
                 .filteredOn(event ->
                         event.getThrowableProxy() != null && event.getLevel().isGreaterOrEqual(Level.INFO))

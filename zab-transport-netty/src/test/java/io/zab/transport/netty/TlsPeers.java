@@ -3,6 +3,7 @@ package io.zab.transport.netty;
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -127,6 +128,7 @@ final class TlsPeers implements BeforeEachCallback, AfterEachCallback {
 
     /** Returns the log lines so far that contain {@code text}. Each starts with its level. */
     List<String> logged(String text) {
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
         return lines.stream().filter(line -> line.contains(text)).toList();
     }
 
@@ -173,6 +175,7 @@ final class TlsPeers implements BeforeEachCallback, AfterEachCallback {
         } finally {
             stopRecording();
         }
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
         assertThat(lines).noneMatch(line -> line.startsWith("ERROR") || line.contains("exceptionCaught"));
         lines.forEach(TlsPeers::assertNoSecret);
     }

@@ -1,5 +1,6 @@
 package io.zab.embedded.internal.backup;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.NodeClosedException;
 import io.zab.PeerId;
 import io.zab.Role;
@@ -17,7 +18,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a node's backups on a thread that sleeps until the next is due. Thread-safe.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * folder, so a cluster that lost its data never deletes the backups of its predecessor.
  */
 public final class ScheduledBackups implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.embedded.backup");
+    private static final Logger LOG = RelayedLogger.of("io.zab.embedded.backup");
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration WRITE_TIMEOUT = Duration.ofHours(1);
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);

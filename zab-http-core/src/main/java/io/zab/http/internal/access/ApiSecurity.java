@@ -1,5 +1,6 @@
 package io.zab.http.internal.access;
 
+import io.zab.concurrent.RelayedLogger;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -30,11 +31,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The HTTPS keys and the tokens of one node's API or client port, each optional. It reloads their files. Thread-safe. */
 public final class ApiSecurity implements Gate, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ApiSecurity.class);
+    private static final Logger LOG = RelayedLogger.of(ApiSecurity.class);
     private static final long RELOAD_MILLIS = 1_000;
     private static final String REMEDY = "To serve others, start the node with --http-tokens. If a service mesh or a"
             + " firewall admits only trusted clients, use --allow-anonymous or zab.http.allow-anonymous=true instead";

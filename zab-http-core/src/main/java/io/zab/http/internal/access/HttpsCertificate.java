@@ -1,5 +1,6 @@
 package io.zab.http.internal.access;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.transport.netty.keys.ExpiryWarnings;
 import io.zab.transport.netty.keys.HttpsFiles;
 import io.zab.transport.netty.keys.KeyException;
@@ -8,11 +9,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node's HTTPS certificate and key. Unusable files leave the previous keys in use. One thread reloads. */
 final class HttpsCertificate {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpsCertificate.class);
+    private static final Logger LOG = RelayedLogger.of(HttpsCertificate.class);
 
     private final Path chain;
     private final Path key;

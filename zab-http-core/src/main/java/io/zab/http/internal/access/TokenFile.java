@@ -1,5 +1,6 @@
 package io.zab.http.internal.access;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.embedded.internal.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,14 +8,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's token file. After a reload exactly its valid lines apply, so a mistake on one line neither locks out the
  * other clients nor keeps a removed token valid. One thread reloads; any thread may read.
  */
 final class TokenFile {
-    private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
+    private static final Logger LOG = RelayedLogger.of(TokenFile.class);
 
     private final Path path;
     private final String flag;

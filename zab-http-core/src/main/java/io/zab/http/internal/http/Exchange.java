@@ -1,5 +1,6 @@
 package io.zab.http.internal.http;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.http.internal.json.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,14 +22,13 @@ import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One request and its response: reads the body, calls the routes, reserves memory for the response and writes it. The
  * steps run one after another, on different threads, and none blocks.
  */
 final class Exchange {
-    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final Logger LOG = RelayedLogger.of(Exchange.class);
     private static final byte[] NO_BODY = {};
     private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
     private static final List<String> UNSUPPORTED_IN_WRITES = List.of("Content-Range", "If-Unmodified-Since");

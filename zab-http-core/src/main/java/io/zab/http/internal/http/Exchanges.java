@@ -1,5 +1,6 @@
 package io.zab.http.internal.http;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.concurrent.ThreadLimit;
 import io.zab.embedded.internal.Key;
 import java.util.List;
@@ -15,14 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tracks the requests in flight and holds what they share: the routes and the memory budgets. Thread-safe. */
 final class Exchanges {
     /** How long a thread that a request has started waits for the next one. */
     static final int SPARE_THREAD_MILLIS = 2_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
+    private static final Logger LOG = RelayedLogger.of(Exchanges.class);
     private static final int WORKERS = 4;
     private static final long IDLE_SWEEP_MILLIS = 1_000;
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

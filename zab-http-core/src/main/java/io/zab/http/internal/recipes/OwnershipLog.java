@@ -1,5 +1,6 @@
 package io.zab.http.internal.recipes;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.http.internal.json.Json;
 import io.zab.recipes.Hold;
 import java.io.FileOutputStream;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records when this node's holds were valid, so that the logs of all nodes can be checked for overlaps. Thread-safe.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * so the hold was valid at both recorded times, even if the process was paused in between.
  */
 public final class OwnershipLog implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnershipLog.class);
+    private static final Logger LOG = RelayedLogger.of(OwnershipLog.class);
 
     private record Interval(String resource, Instant from, Instant lastValid) {}
 

@@ -1,5 +1,6 @@
 package io.zab.http.internal.recipes;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.admin.Quorum;
 import io.zab.http.internal.http.Gate;
@@ -28,7 +29,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the recipes of one node: maps failures to responses, and expires the handles (lock requests,
@@ -38,7 +38,7 @@ public final class RecipeRoutes implements RouteTable {
     /** The longest queue message, in bytes. The codec puts a length before it. */
     public static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
 
-    private static final Logger LOG = LoggerFactory.getLogger(RecipeRoutes.class);
+    private static final Logger LOG = RelayedLogger.of(RecipeRoutes.class);
 
     private final ZabNode node;
     private final Coordination zab;

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.process;
 import static io.zab.recipes.internal.process.RecipeLog.LOG;
 
 import io.zab.concurrent.LeaseClock;
-import io.zab.concurrent.LogRelay;
+import io.zab.concurrent.LogQueue;
 import io.zab.concurrent.Pinned;
 import io.zab.concurrent.StageExecutor;
 import io.zab.concurrent.Waiting;
@@ -166,7 +166,7 @@ public abstract class RecipeThreads implements Platform {
         try {
             runUntilStopped();
         } finally {
-            LogRelay.release();
+            LogQueue.SHARED.release();
         }
     }
 
@@ -197,11 +197,11 @@ public abstract class RecipeThreads implements Platform {
         callbacks.name(name + "-callback");
         timer.setName(name);
         timer.setUncaughtExceptionHandler((_, failure) -> fail(failure));
-        LogRelay.retain();
+        LogQueue.SHARED.retain();
         try {
             timer.start();
         } catch (OutOfMemoryError threadLimit) {
-            LogRelay.release();
+            LogQueue.SHARED.release();
             throw threadLimit;
         }
     }
@@ -229,5 +229,6 @@ public abstract class RecipeThreads implements Platform {
                 .filter(thread -> !thread.equals(Thread.currentThread()))
                 .forEach(thread -> Waiting.forEnd(thread, until));
         callbacks.close();
+        LogQueue.SHARED.flushAtClose();
     }
 }

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.remote;
 
 import static io.zab.recipes.internal.process.RecipeLog.LOG;
 
+import io.zab.concurrent.LogQueue;
 import io.zab.concurrent.Waiting;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Link;
@@ -53,7 +54,7 @@ public final class RemoteRecipes extends RecipeThreads implements AutoCloseable 
                 engine().process().close("the client has failed with " + cause);
                 host.close();
             });
-            LOG.error("The client has stopped, and its holds are lost. Restart the process", cause);
+            LogQueue.urgently(() -> LOG.error("The client has stopped, and its holds are lost. Restart the process", cause));
         }
     }
 

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -96,6 +97,7 @@ class IgnoredInterruptTest {
             process.runLocked(() -> process.scheduler().after(limit, due::release));
             due.acquire();
             mayReturn.complete(null);
+            LogQueue.SHARED.flush(Duration.ofMinutes(1));
             assertThat(warnings)
                     .hasSize(IgnoredInterrupts.WARNINGS_PER_LIMIT)
                     .allMatch(line -> line.contains("Test.ignoreInterrupts"));

@@ -1,5 +1,7 @@
 package io.zab.http.internal.recipes;
 
+import java.time.Duration;
+import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -26,12 +28,13 @@ public final class AuditLog implements AutoCloseable {
     }
 
     public List<String> lines() {
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
         return List.copyOf(lines);
     }
 
     /** Returns the action of each record, without its actor and its outcome. */
     public List<String> actions() {
-        return lines.stream()
+        return lines().stream()
                 .map(line -> line.substring(0, line.lastIndexOf(" by ")))
                 .toList();
     }

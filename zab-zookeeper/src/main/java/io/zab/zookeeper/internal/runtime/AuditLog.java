@@ -1,6 +1,8 @@
 package io.zab.zookeeper.internal.runtime;
 
-import io.zab.concurrent.RelayedLogger;
+import org.slf4j.LoggerFactory;
+import java.util.ArrayList;
+import io.zab.concurrent.LogQueue;
 import io.zab.zookeeper.internal.auth.Schemes;
 import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
@@ -23,10 +25,10 @@ import org.slf4j.Logger;
 
 /**
  * Logs the writes of this process's clients in ZooKeeper's audit format. It runs on the apply thread, so it also sees
- * the write of a client that has disconnected, and a slow appender delays writes instead of losing lines.
+ * the write of a client that has disconnected. A command's lines are queued as one, so that a large command loses none.
  */
 final class AuditLog {
-    private static final Logger LOG = RelayedLogger.forAudit("io.zab.audit.zookeeper");
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.audit.zookeeper");
     /** Indexed by the flags of a create. */
     private static final List<String> NODE_TYPES = List.of(
             "persistent",
@@ -47,11 +49,12 @@ final class AuditLog {
 
     AuditLog(long owner) {
         this.owner = owner;
-        log(serverUser, "serverStart", "", true);
+        write(List.of(new Line(serverUser, "serverStart", "", true)));
     }
 
     void onClosed() {
-        LOG.info("{}operation=serverStop\tresult=invoked", serverUser);
+        LogQueue.SHARED.add(1, 0, () -> LOG.info("{}operation=serverStop\tresult=invoked", serverUser));
+        LogQueue.SHARED.flushAtClose();
     }
 
     void onLeading(long epoch) {
@@ -93,9 +96,9 @@ final class AuditLog {
 
     private void logEnd(long session, AppliedCommand applied) {
         String caller = session(session) + serverUser;
-        paths(applied, Change.Type.DELETED)
-                .forEach(path ->
-                        log(caller, "ephemeralZNodeDeletionOnSessionCloseOrExpire", field("znode", path), true));
+        write(paths(applied, Change.Type.DELETED)
+                .map(path -> new Line(caller, "ephemeralZNodeDeletionOnSessionCloseOrExpire", field("znode", path), true))
+                .toList());
     }
 
     private static void logWrite(Command.Write write, AppliedCommand applied) {
@@ -107,30 +110,32 @@ final class AuditLog {
         if (write.request() instanceof Request.Multi multi) {
             parts = multi.parts();
             if (!ok || (!parts.isEmpty() && beginsWithError(applied))) {
-                log(caller, "multiOperation", "", false);
+                write(List.of(new Line(caller, "multiOperation", "", false)));
                 return;
             }
         }
         Iterator<String> created = paths(applied, Change.Type.CREATED).iterator();
+        List<Line> lines = new ArrayList<>();
         for (Request.Write part : parts) {
             switch (part) {
                 case Request.Create create -> {
                     String type = create.hasValidFlags() ? field("znode_type", NODE_TYPES.get(create.flags())) : "";
-                    log(
+                    lines.add(new Line(
                             caller,
                             "create",
                             field("znode", created.hasNext() ? created.next() : create.path()) + type,
-                            ok);
+                            ok));
                 }
-                case Request.Delete delete -> log(caller, "delete", field("znode", delete.path()), ok);
-                case Request.SetData set -> log(caller, "setData", field("znode", set.path()), ok);
+                case Request.Delete delete -> lines.add(new Line(caller, "delete", field("znode", delete.path()), ok));
+                case Request.SetData set -> lines.add(new Line(caller, "setData", field("znode", set.path()), ok));
                 case Request.SetAcl set -> {
                     String acl = set.acl().stream().map(AuditLog::describe).collect(Collectors.joining(","));
-                    log(caller, "setAcl", field("znode", set.path()) + field("acl", acl), ok);
+                    lines.add(new Line(caller, "setAcl", field("znode", set.path()) + field("acl", acl), ok));
                 }
                 case Request.Check _, Request.Multi _ -> {}
             }
         }
+        write(lines);
     }
 
     /** Only its parts show that a multi has failed. */
@@ -175,11 +180,23 @@ final class AuditLog {
         return name + "=" + Strings.printable(value) + "\t";
     }
 
-    private static void log(String caller, String operation, String details, boolean ok) {
-        if (ok) {
-            LOG.info("{}operation={}\t{}result=success", caller, operation, details);
-        } else {
-            LOG.error("{}operation={}\t{}result=failure", caller, operation, details);
+    private static void write(List<Line> lines) {
+        if (!lines.isEmpty()) {
+        LogQueue.SHARED.add(lines.size(), lines.stream().mapToLong(Line::bytes).sum(), () -> lines.forEach(Line::log));
+        }
+    }
+
+    private record Line(String caller, String operation, String details, boolean ok) {
+        long bytes() {
+            return caller.length() + details.length();
+        }
+
+        void log() {
+            if (ok) {
+                LOG.info("{}operation={}\t{}result=success", caller, operation, details);
+            } else {
+                LOG.error("{}operation={}\t{}result=failure", caller, operation, details);
+            }
         }
     }
 }

@@ -3,6 +3,11 @@ package io.zab.zookeeper.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import io.zab.concurrent.LogQueue;
+import org.apache.zookeeper.ZooDefs;
+import java.util.stream.IntStream;
+import java.util.concurrent.CompletableFuture;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -32,10 +37,44 @@ class AuditLogTest {
     void restoreLog() {
         log.detachAndStopAllAppenders();
         log.setLevel(null);
+        log.setAdditive(true);
     }
 
     private static SingleNode start(Storage storage) throws Exception {
         return SingleNode.start(SingleNode.builder("audit", storage), settings -> settings.auditLog(true));
+    }
+
+    @Test
+    void blockedAppenderDelaysNoWriteAndALargeCommandLosesNoLine() throws Exception {
+        var unblocked = new CompletableFuture<Boolean>();
+        var blocking = new ListAppender<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getFormattedMessage().contains("operation=create")) {
+                    unblocked.join();
+                    super.append(event);
+                }
+            }
+        };
+        blocking.start();
+        log.setLevel(Level.INFO);
+        log.setAdditive(false);
+        log.addAppender(blocking);
+        List<Op> creates = IntStream.range(0, 10_000)
+                .mapToObj(i -> Op.create("/" + i, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+                .toList();
+        try (SingleNode single = start(Storage.inMemory());
+                RealClient client = new RealClient(single.address())) {
+            try {
+                client.zk.multi(creates);
+                client.create("/later", CreateMode.PERSISTENT);
+            } finally {
+                unblocked.complete(true);
+            }
+            LogQueue.SHARED.flush(Duration.ofMinutes(1));
+        }
+
+        assertThat(blocking.list).hasSize(creates.size() + 1);
     }
 
     @Test
@@ -60,6 +99,7 @@ class AuditLogTest {
 
         String server = "user=" + System.getProperty("user.name") + "\toperation=";
         String user = session + "user=127.0.0.1,a\\u0009b\\u000a{}\tip=127.0.0.1\toperation=";
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .containsExactly(

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.concurrent.RelayedLogger;
 import io.zab.NotAppliedException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
@@ -7,11 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the audit records of one operator. The caller quotes any user's text in an action. */
 public record Audit(String actor) {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.audit");
+    private static final Logger LOG = RelayedLogger.of("io.zab.audit");
 
     public void log(String action, String outcome) {
         LOG.info("{} by {}: {}", action, Checks.quote(actor, Limits.NAME_BYTES), outcome);
