@@ -62,7 +62,7 @@ public interface NodeListener {
      * Called when the node has stopped because of a failure. Its data is left unchanged, and it must still be closed.
      *
      * <p>To end the process, call {@code System.exit} on another thread. A shutdown hook that closes the node waits for
-     * this method to return.
+     * this method to return. The failure's line has been logged before, unless the log was blocked for 3 s.
      *
      * @param cause why the node stopped
      */

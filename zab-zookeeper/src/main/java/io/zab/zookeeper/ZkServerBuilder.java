@@ -320,7 +320,8 @@ public final class ZkServerBuilder {
     /**
      * Logs the writes of this node's clients to {@code io.zab.audit.zookeeper} in ZooKeeper's format: successes at INFO
      * and failures at ERROR. The default is false. A line is logged when this process applies the write, so there is none
-     * if it stops first or catches up by a snapshot. Control characters are escaped, and the hashes in ACLs are masked.
+     * if it stops first, catches up by a snapshot, or its log is 8 MiB behind. Control
+     * characters are escaped, and the hashes in ACLs are masked.
      */
     public ZkServerBuilder auditLog(boolean enabled) {
         audit = enabled;
