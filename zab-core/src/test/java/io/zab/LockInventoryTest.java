@@ -85,7 +85,9 @@ class LockInventoryTest {
                     """));
 
     private static final List<Safe> DIRECT_LOGGERS = List.of(
-            new Safe("It logs through the queue, or for it", "core/RelayedLogger core/LogQueue core/RuntimeMark zookeeper/AuditLog"),
+            new Safe(
+                    "It logs through the queue, or for it",
+                    "core/RelayedLogger core/LogQueue core/RuntimeMark zookeeper/AuditLog"),
             new Safe("It logs before a node runs, or in a tool without one", """
                     core/BackupRestore core/OfflineReplay core/PeerList core/Recovery core/SourceCheck core/ZabNodeBuilder
                     sqlite/DriverVersion sqlite/ExistingFile sqlite/NativeLibrary transport-netty/Libraries

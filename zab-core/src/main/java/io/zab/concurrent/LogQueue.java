@@ -48,7 +48,11 @@ public final class LogQueue {
     public void retain() {
         Pinned.runLocked(this, () -> {
             if (writer == null) {
-                writer = Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).start(this::run);
+                writer = Thread.ofPlatform()
+                        .name(name)
+                        .daemon()
+                        .inheritInheritableThreadLocals(false)
+                        .start(this::run);
             }
             users.incrementAndGet();
         });
@@ -68,7 +72,10 @@ public final class LogQueue {
         } else if (addedBytes.get() - writtenBytes.get() >= (urgent ? 2 * BYTES_MAX : BYTES_MAX)) {
             dropped.addAndGet(count);
         } else {
-            var line = new Line(urgent ? () -> urgently(write) : write, BYTES_PER_LINE + bytes, Thread.currentThread().getName());
+            var line = new Line(
+                    urgent ? () -> urgently(write) : write,
+                    BYTES_PER_LINE + bytes,
+                    Thread.currentThread().getName());
             addedBytes.addAndGet(line.bytes);
             try {
                 (urgent ? urgentLines : lines).add(line);
@@ -145,7 +152,8 @@ public final class LogQueue {
         }
         long lost = reportIsDue || lines.isEmpty() ? dropped.getAndSet(0) : 0;
         if (lost > 0) {
-            urgently(() -> LoggerFactory.getLogger("io.zab").warn("{} lines were dropped, because the output was blocked or too slow", lost));
+            urgently(() -> LoggerFactory.getLogger("io.zab")
+                    .warn("{} lines were dropped, because the output was blocked or too slow", lost));
         }
     }
 }

@@ -2,11 +2,11 @@ package io.zab.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -27,7 +27,8 @@ class LogQueueTest {
     private final Logger log = RelayedLogger.of(LogQueueTest.class);
     private final ch.qos.logback.classic.Logger own =
             (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(LogQueueTest.class);
-    private final ch.qos.logback.classic.Logger parent = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.zab");
+    private final ch.qos.logback.classic.Logger parent =
+            (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.zab");
     private final BlockingQueue<ILoggingEvent> written = new LinkedBlockingQueue<>();
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
     private final Level levelBefore = parent.getLevel();
@@ -107,7 +108,8 @@ class LogQueueTest {
         block(LogQueue.SHARED);
 
         Pinned.runLocked(this, () -> log.info("platform"));
-        Thread.startVirtualThread(() -> Pinned.runLocked(this, () -> log.info("virtual"))).join();
+        Thread.startVirtualThread(() -> Pinned.runLocked(this, () -> log.info("virtual")))
+                .join();
 
         assertThat(written).isEmpty();
         unblocked.complete(true);

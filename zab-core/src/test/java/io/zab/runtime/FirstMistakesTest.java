@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -26,6 +25,7 @@ import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import io.zab.concurrent.LogQueue;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -148,9 +148,9 @@ class FirstMistakesTest {
     }
 
     private void assertNoProblem() {
-LogQueue.SHARED.flush(Duration.ofMinutes(1));
-assertThat(problems).isEmpty();
-}
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
+        assertThat(problems).isEmpty();
+    }
 
     @Test
     void emptySnapshotIsReportedAfterTheFirstCommandAndLosesNothing() throws Exception {

@@ -3,7 +3,6 @@ package io.zab.runtime;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -15,6 +14,7 @@ import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import io.zab.concurrent.LogQueue;
 import io.zab.runtime.support.NodeLog;
 import java.io.IOException;
 import java.nio.file.Files;

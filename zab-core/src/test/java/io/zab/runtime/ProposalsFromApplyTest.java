@@ -2,7 +2,6 @@ package io.zab.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -19,6 +18,7 @@ import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.concurrent.LogQueue;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;

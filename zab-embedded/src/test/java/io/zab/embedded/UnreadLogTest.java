@@ -118,7 +118,14 @@ class UnreadLogTest {
         for (String id : List.of("1", "2", "3")) {
             var settings = new Properties();
             settings.putAll(Map.of(
-                    "zab.id", id, "zab.peers", peers, "zab.data-dir", root.resolve(id).toString(), "zab.tls.enabled", "false"));
+                    "zab.id",
+                    id,
+                    "zab.peers",
+                    peers,
+                    "zab.data-dir",
+                    root.resolve(id).toString(),
+                    "zab.tls.enabled",
+                    "false"));
             nodes.add(open(Zab.start(settings)));
         }
         for (Zab each : nodes) {
@@ -139,7 +146,8 @@ class UnreadLogTest {
         client.lock("report").acquireBlocking().close();
 
         stopReading();
-        CompletableFuture<Hold> limited = client.lock("report").withMaxHoldTime(Duration.ofMillis(100)).acquire();
+        CompletableFuture<Hold> limited =
+                client.lock("report").withMaxHoldTime(Duration.ofMillis(100)).acquire();
 
         assertThat(limited.thenCompose(Hold::lost)).succeedsWithin(LIMIT);
         assertThat(client.lock("report").acquire()).succeedsWithin(LIMIT);
@@ -156,7 +164,8 @@ class UnreadLogTest {
 
         var _ = zab.node().propose(new byte[1]);
 
-        assertThat(seenByListener.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).anyMatch(line -> line.contains("stopped, reason="));
+        assertThat(seenByListener.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .anyMatch(line -> line.contains("stopped, reason="));
     }
 
     @Test

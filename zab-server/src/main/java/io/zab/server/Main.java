@@ -1,9 +1,9 @@
 package io.zab.server;
 
-import io.zab.server.program.ProcessOutput;
 import io.zab.http.internal.http.HttpServer;
 import io.zab.server.cli.ServerCommands;
 import io.zab.server.client.NodeClient;
+import io.zab.server.program.ProcessOutput;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
 import java.util.Locale;

@@ -2,8 +2,6 @@ package io.zab.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -15,11 +13,13 @@ import io.zab.Transaction;
 import io.zab.TypedOnDiskStateMachine;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNodeBuilder;
+import io.zab.concurrent.LogQueue;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,11 +1,11 @@
 package io.zab.runtime.support;
 
-import io.zab.concurrent.LogQueue;
 import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.RoleChange;
 import io.zab.Zxid;
 import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.LogQueue;
 import io.zab.concurrent.Pinned;
 import io.zab.concurrent.RelayedLogger;
 import io.zab.protocol.PeerStatus;

@@ -1,13 +1,13 @@
 package io.zab.runtime.support;
 
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-import io.zab.concurrent.Waiting;
-import io.zab.concurrent.LogQueue;
 import io.zab.Reason;
 import io.zab.ZabException;
+import io.zab.concurrent.LogQueue;
 import io.zab.concurrent.ThreadLimit;
+import io.zab.concurrent.Waiting;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 

@@ -17,6 +17,7 @@ import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.LossCause;
 import io.zab.recipes.internal.process.RecipeHost;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -94,6 +95,10 @@ public final class ScriptedCluster {
         public boolean connected = true;
         /** True: it sends, but applies nothing. */
         public boolean stalled;
+        /** Why it says that its renewals do not complete. */
+        public LossCause outageCause = LossCause.NO_QUORUM;
+        /** For how long it says that it has waited for a CPU. */
+        public LongSupplier cpuWaitNanos = () -> 0;
         /** True: its callbacks wait. */
         public boolean callbacksBlocked;
         /** How many of this node's next proposals to reject as not applied. */
@@ -158,6 +163,16 @@ public final class ScriptedCluster {
             } else if (!running) {
                 run();
             }
+        }
+
+        @Override
+        public LossCause outageCause() {
+            return outageCause;
+        }
+
+        @Override
+        public long cpuWaitNanos() {
+            return cpuWaitNanos.getAsLong();
         }
 
         @Override

@@ -1,10 +1,10 @@
 package io.zab.server.cli;
 
-import io.zab.concurrent.LogQueue;
 import io.zab.NodeListener;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.RoleChange;
+import io.zab.concurrent.LogQueue;
 import io.zab.http.internal.json.Json;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;

@@ -1,8 +1,8 @@
 package io.zab.server.program;
 
-import java.time.Duration;
 import io.zab.concurrent.LogQueue;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

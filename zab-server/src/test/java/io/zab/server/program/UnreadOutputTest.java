@@ -63,14 +63,21 @@ class UnreadOutputTest {
     void nodeTakesAWriteAndStops() throws Exception {
         List<Integer> ports = FreePorts.ports(2);
         String http = "127.0.0.1:" + ports.getLast();
-        start("node", "--id=1", "--peers=1=127.0.0.1:" + ports.getFirst(), "--data=" + directory, "--http=" + http, "--log=debug");
+        start(
+                "node",
+                "--id=1",
+                "--peers=1=127.0.0.1:" + ports.getFirst(),
+                "--data=" + directory,
+                "--http=" + http,
+                "--log=debug");
         HttpRequest put = HttpRequest.newBuilder(URI.create("http://" + http + "/kv/probe"))
                 .timeout(Duration.ofSeconds(10))
                 .PUT(HttpRequest.BodyPublishers.ofString("1"))
                 .build();
 
         try (HttpClient client = HttpClient.newHttpClient()) {
-            awaitWrite(() -> client.send(put, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
+            awaitWrite(() ->
+                    client.send(put, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
         }
         assertStops();
     }
@@ -90,14 +97,17 @@ class UnreadOutputTest {
 
         awaitWrite(() -> {
             try (var client = new ZooKeeper("127.0.0.1:" + port, 10_000, _ -> {})) {
-                return client.create("/probe", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL) != null;
+                return client.create("/probe", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL)
+                        != null;
             }
         });
         assertStops();
     }
 
     private void start(String... arguments) throws IOException {
-        server = ChildJvm.builder(List.of("-Xmx192m", "-XX:TieredStopAtLevel=1"), WithFullPipes.class, List.of(arguments)).start();
+        server = ChildJvm.builder(
+                        List.of("-Xmx192m", "-XX:TieredStopAtLevel=1"), WithFullPipes.class, List.of(arguments))
+                .start();
     }
 
     private void awaitWrite(Callable<Boolean> attempt) throws Exception {

@@ -1,10 +1,10 @@
 package io.zab.server.threads;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.zab.concurrent.LogQueue;
 import io.zab.runtime.support.RuntimeMark;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -3,7 +3,6 @@ package io.zab.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -20,6 +19,7 @@ import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNodeBuilder;
+import io.zab.concurrent.LogQueue;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

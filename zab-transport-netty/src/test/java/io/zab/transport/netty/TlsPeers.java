@@ -3,13 +3,13 @@ package io.zab.transport.netty;
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.concurrent.LogQueue;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.SampleMessages;

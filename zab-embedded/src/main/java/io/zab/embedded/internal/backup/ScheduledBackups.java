@@ -1,11 +1,11 @@
 package io.zab.embedded.internal.backup;
 
-import io.zab.concurrent.RelayedLogger;
 import io.zab.NodeClosedException;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.embedded.internal.backup.BackupFolder.Backup;
 import java.io.IOException;
 import java.nio.file.Files;

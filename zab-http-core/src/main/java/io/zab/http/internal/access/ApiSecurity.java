@@ -1,10 +1,10 @@
 package io.zab.http.internal.access;
 
-import io.zab.concurrent.RelayedLogger;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.NodeStatus;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.PropertyException;
 import io.zab.embedded.internal.Values;

@@ -1,7 +1,7 @@
 package io.zab.http.internal.recipes;
 
-import io.zab.concurrent.RelayedLogger;
 import io.zab.ZabNode;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.embedded.internal.admin.Quorum;
 import io.zab.http.internal.http.Gate;
 import io.zab.http.internal.http.Periodic;

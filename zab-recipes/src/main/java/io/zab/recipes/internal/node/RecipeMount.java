@@ -23,6 +23,7 @@ import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.LocalProcess;
 import io.zab.recipes.internal.process.LossCause;
+import io.zab.recipes.internal.process.Recipe;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.RecipeThreads;
@@ -86,6 +87,7 @@ public final class RecipeMount extends RecipeThreads
     private final RecipeProcess process;
     private volatile @Nullable MountHost host;
     private volatile @Nullable Thread applyThread;
+    private volatile @Nullable CpuWait applyCpu;
     private volatile long appliedZxid;
 
     /** When the node last became ready, if it is ready. */
@@ -123,6 +125,9 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public Object apply(byte[] record, Transaction transaction) {
         applyThread = Thread.currentThread();
+        if (applyCpu == null) {
+            applyCpu = CpuWait.ofCurrentThread();
+        }
         appliedZxid = transaction.zxid().value();
         Object result = recipes.apply(record, transaction);
         publishSessions();
@@ -266,6 +271,17 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public long leaseIndex() {
         return host().leaseIndex().value();
+    }
+
+    @Override
+    public void warmUp(Recipe recipe) {
+        Warmup.runOnce(recipe);
+    }
+
+    @Override
+    public long cpuWaitNanos() {
+        CpuWait known = applyCpu;
+        return known == null ? 0 : known.nanos();
     }
 
     @Override

@@ -76,6 +76,7 @@ public final class Engine {
 
     /** Returns what the locks share. It is created for the first handle, so other processes skip its work for each record. */
     private LocalLocks locks() {
+        process.host().warmUp(Recipe.LOCK);
         LocalLocks shared = locks;
         return shared != null
                 ? shared
@@ -183,6 +184,7 @@ public final class Engine {
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options, Scope scope) {
+        process.host().warmUp(Recipe.QUEUE);
         return new QueueHandle<>(process, consumers, keyOrder, scope, name, codec, options);
     }
 
@@ -199,6 +201,7 @@ public final class Engine {
     }
 
     public WorkGroup workGroup(String name, WorkOptions options, Scope scope) {
+        process.host().warmUp(Recipe.WORK_GROUP);
         return groups.handle(name, options, scope);
     }
 
@@ -207,6 +210,7 @@ public final class Engine {
     }
 
     public JobHandle job(Namespace namespace, String name, Schedule schedule, JobOptions options, Scope scope) {
+        process.host().warmUp(Recipe.JOB);
         return new JobHandle(jobs, scope, namespace, fullName(namespace, name), schedule, options);
     }
 

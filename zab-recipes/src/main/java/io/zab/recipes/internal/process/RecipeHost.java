@@ -126,6 +126,14 @@ public interface RecipeHost extends Platform {
         return null;
     }
 
+    /** Loads a recipe's code before a handle is created, so that this does not happen under the monitor. Any thread. */
+    default void warmUp(Recipe recipe) {}
+
+    /** Returns for how long the thread that applies has waited for a CPU so far, or 0 if that is unknown. */
+    default long cpuWaitNanos() {
+        return 0;
+    }
+
     /** Returns why the renewals of a running process have not completed. */
     default LossCause outageCause() {
         return LossCause.NO_QUORUM;

@@ -40,6 +40,8 @@ public final class SessionKeeper {
         long lateNanos;
         /** That sum when the last successful renewal began. */
         long lateNanosAtRenewal;
+        /** The host's wait for a CPU when the renewals became overdue; -1 while they complete. */
+        long cpuWaitWhenOverdue = -1;
 
         Attempt(long nonce, long proposedAt) {
             this.nonce = nonce;
@@ -144,7 +146,10 @@ public final class SessionKeeper {
         }
     }
 
-    /** Ends a session whose lease has run out. The cause is a stall if late renewals used up a third of the lease. */
+    /**
+     * Ends a session whose lease has run out. The cause is a stall if late renewals used up a third of the lease, or
+     * if the node lags because it has waited as long for a CPU.
+     */
     private void expire(Attempt attempt) {
         long stalled = attempt.lateNanos
                 - attempt.lateNanosAtRenewal
@@ -154,6 +159,13 @@ public final class SessionKeeper {
         String because = cause == LossCause.STALLED
                 ? "this process stalled for " + stalled / 1_000_000 + " ms"
                 : process.host().describeOutage(cause);
+        if (cause == LossCause.LAG && attempt.cpuWaitWhenOverdue >= 0) {
+            long withoutCpu = process.host().cpuWaitNanos() - attempt.cpuWaitWhenOverdue;
+            if (withoutCpu >= leaseNanos() / 3) {
+                cause = LossCause.STALLED;
+                because = "this process stalled for " + withoutCpu / 1_000_000 + " ms, in which it got no CPU";
+            }
+        }
         lapse(attempt, cause, "it could not be renewed for " + leaseNanos() / 1_000_000 + " ms, because " + because);
     }
 
@@ -194,6 +206,11 @@ public final class SessionKeeper {
             refresh();
             if (isCurrent(attempt) && !attempt.unlimited) {
                 attempt.lateNanos += process.scheduler().leaseTime() - attempt.renewalDueAt;
+                if (attempt.cpuWaitWhenOverdue < 0
+                        && attempt.lease != null
+                        && attempt.lease.remainingNanos() < leaseNanos() - leaseNanos() / 4) {
+                    attempt.cpuWaitWhenOverdue = process.host().cpuWaitNanos();
+                }
                 renew(attempt);
                 scheduleRenewal(attempt);
             }
@@ -212,6 +229,7 @@ public final class SessionKeeper {
             Session session = process.views().session(attempt.id);
             if (failure == null && session != null && !session.isSuspected()) {
                 attempt.lateNanosAtRenewal = late;
+                attempt.cpuWaitWhenOverdue = -1;
                 ages.onRenewal(
                         Math.max(process.host().leaseIndex(), process.views().zxid()), began);
                 extend(attempt, leaseStart);

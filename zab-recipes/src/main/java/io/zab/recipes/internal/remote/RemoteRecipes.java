@@ -54,7 +54,8 @@ public final class RemoteRecipes extends RecipeThreads implements AutoCloseable 
                 engine().process().close("the client has failed with " + cause);
                 host.close();
             });
-            LogQueue.urgently(() -> LOG.error("The client has stopped, and its holds are lost. Restart the process", cause));
+            LogQueue.urgently(
+                    () -> LOG.error("The client has stopped, and its holds are lost. Restart the process", cause));
         }
     }
 

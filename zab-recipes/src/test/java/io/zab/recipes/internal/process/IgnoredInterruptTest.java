@@ -2,12 +2,12 @@ package io.zab.recipes.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.concurrent.LogQueue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.zab.Codec;
+import io.zab.concurrent.LogQueue;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.election.Candidacy;
 import io.zab.recipes.job.Schedule;

@@ -10,6 +10,7 @@ import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.LossCause;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** A client of node 2 has the default lease and holds a lock. Its next server is node 3. */
@@ -105,6 +106,25 @@ class DefaultLeaseTest {
         cluster.await(cluster.zab(3).lock("own").acquire());
         cluster.node(3).connected = false;
         assertLoss(cluster.zab(3), LossCause.NO_QUORUM, "this node had no quorum");
+    }
+
+    @Test
+    void lostSessionOfALaggingNodeNamesItsWaitForACpu() {
+        stallNodeWithCpuWait(cluster.zab(3).process().scheduler()::now);
+        assertLoss(cluster.zab(3), LossCause.STALLED, "in which it got no CPU");
+    }
+
+    @Test
+    void lostSessionOfALaggingNodeIgnoresAnEarlierWaitForACpu() {
+        stallNodeWithCpuWait(Duration.ofHours(1)::toNanos);
+        assertLoss(cluster.zab(3), LossCause.LAG, "this node lagged behind the log");
+    }
+
+    private void stallNodeWithCpuWait(LongSupplier nanos) {
+        cluster.await(cluster.zab(3).lock("own").acquire());
+        cluster.node(3).outageCause = LossCause.LAG;
+        cluster.node(3).cpuWaitNanos = nanos;
+        cluster.node(3).stalled = true;
     }
 
     private void assertLoss(Engine zab, LossCause cause, String text) {

@@ -1,7 +1,5 @@
 package io.zab.zookeeper.internal.runtime;
 
-import org.slf4j.LoggerFactory;
-import java.util.ArrayList;
 import io.zab.concurrent.LogQueue;
 import io.zab.zookeeper.internal.auth.Schemes;
 import io.zab.zookeeper.internal.state.AppliedCommand;
@@ -16,12 +14,14 @@ import io.zab.zookeeper.internal.wire.OpCode;
 import io.zab.zookeeper.internal.wire.Request;
 import io.zab.zookeeper.internal.wire.Strings;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs the writes of this process's clients in ZooKeeper's audit format. It runs on the apply thread, so it also sees
@@ -97,7 +97,8 @@ final class AuditLog {
     private void logEnd(long session, AppliedCommand applied) {
         String caller = session(session) + serverUser;
         write(paths(applied, Change.Type.DELETED)
-                .map(path -> new Line(caller, "ephemeralZNodeDeletionOnSessionCloseOrExpire", field("znode", path), true))
+                .map(path ->
+                        new Line(caller, "ephemeralZNodeDeletionOnSessionCloseOrExpire", field("znode", path), true))
                 .toList());
     }
 
@@ -182,7 +183,8 @@ final class AuditLog {
 
     private static void write(List<Line> lines) {
         if (!lines.isEmpty()) {
-        LogQueue.SHARED.add(lines.size(), lines.stream().mapToLong(Line::bytes).sum(), () -> lines.forEach(Line::log));
+            LogQueue.SHARED.add(
+                    lines.size(), lines.stream().mapToLong(Line::bytes).sum(), () -> lines.forEach(Line::log));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.concurrent.RelayedLogger;
 import io.zab.NotAppliedException;
+import io.zab.concurrent.RelayedLogger;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
 import java.util.concurrent.CompletableFuture;
