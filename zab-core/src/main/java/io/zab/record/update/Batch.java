@@ -91,6 +91,11 @@ final class Batch<S> implements Source {
         return cell == null ? null : cell.value();
     }
 
+    @Override
+    public PersistentMap<Key, Cell> appliedEntries(int map) {
+        return base.table(map).entries();
+    }
+
     /** The monitor serves a function that scans two maps from parallel threads. */
     @Override
     public synchronized PersistentMap<Key, Cell> entries(int map) {

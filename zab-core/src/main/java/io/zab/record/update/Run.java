@@ -21,7 +21,7 @@ public record Run<S>(Update<S> update, Outcome outcome, List<Part> parts, long b
 
     /** @param bytesMax the space for parts in a command */
     static <S> Run<S> of(Update<S> update, RecordSchema<S> schema, Source source, int bytesMax, int activeVersion) {
-        Workspace<S> workspace = new Workspace<>(schema, source);
+        Workspace<S> workspace = new Workspace<>(schema, source, update.firstPuts());
         update.onRun(workspace::revoke);
         Outcome outcome;
         boolean returned = false;

@@ -1,5 +1,6 @@
 package io.zab.record.update;
 
+import io.zab.record.view.FirstPuts;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code update}, as the {@link Proposer} sees it. Its deadline or its caller can end it at any time. */
@@ -10,6 +11,11 @@ public interface Update<S> {
 
     /** Called before each run. Any thread may use {@code revoke} to make the maps of that run refuse every further use. */
     default void onRun(Runnable revoke) {}
+
+    /** Returns what its earlier runs have put. An update whose function can capture an object must return the same each time. */
+    default FirstPuts firstPuts() {
+        return new FirstPuts();
+    }
 
     /** Returns its deadline on the driver's clock. */
     long deadlineNanos();

@@ -184,6 +184,7 @@ class EquivalentKeysTest {
             registerProvider(new ChangingZone());
         }
 
+        @SuppressWarnings("InvalidZoneId") // This class provides the zone.
         static ZonedDateTime at(int second) {
             return Instant.ofEpochSecond(second).atZone(ZoneId.of(ID));
         }

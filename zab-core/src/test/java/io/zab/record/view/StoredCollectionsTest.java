@@ -137,7 +137,7 @@ class StoredCollectionsTest {
 
         assertThat(two.read().shops().get("a").days()).isEmpty();
         two.update(all -> all.shops().get("a").days().add(MONDAY));
-        assertThat(two.read().shops().get("a").days()).containsExactly(MONDAY);
+        assertThat(two.read().shops().get("a")).isEqualTo(new After(1, Set.of(MONDAY)));
     }
 
     record Ticket(List<Integer> numbers, Set<String> notes, Map<String, Integer> shares) {
