@@ -174,6 +174,26 @@ class EarlySnapshotsTest {
     }
 
     @Test
+    void closeLetsTheSnapshotOfADrainedBacklogFinish() throws InterruptedException {
+        Backlog state = new SizedBacklog();
+        ZabNode node = start(1, state);
+        fill(4);
+        node.admin().takeSnapshot(WAIT).join();
+        fill(1);
+        state.disk = new CompletableFuture<>();
+        drain();
+
+        Thread closer = Thread.ofPlatform().start(node::close);
+        cluster.await("the close", () -> closer.getState() == Thread.State.TIMED_WAITING || !closer.isAlive());
+        state.disk.complete(null);
+        closer.join();
+
+        Backlog restarted = new SizedBacklog();
+        start(1, restarted);
+        assertThat(restarted.peak).isZero();
+    }
+
+    @Test
     void newNodeGetsTheExistingSnapshotOfADatabase() {
         Database state = new Database();
         ZabNode node = start(1, state);
