@@ -223,7 +223,8 @@ public final class CoordinationOptions {
 
     /**
      * Sets how much state this node's heap holds, instead of the estimate from its maximum heap. The cluster refuses data
-     * beyond the smallest capacity of its voters. If the value is too high, the node can run out of memory.
+     * beyond the smallest capacity of its voters. If the value is too high, the node can run out of memory. The state
+     * includes the {@linkplain io.zab.Replicated records}, but a low value leaves them a third of the heap.
      *
      * <p>Without this setting, the estimate can rise, because the data often takes less heap than zab counts for it. A
      * server measures its heap, and raises the estimate if more data fits safely. An embedded node leaves that spare

@@ -1,5 +1,6 @@
 package io.zab.record.update;
 
+import io.zab.ZabException;
 import org.jspecify.annotations.Nullable;
 
 /** How one run of a function has ended. Its caller may learn that only once the run's reads are confirmed. */
@@ -11,6 +12,9 @@ public sealed interface Outcome {
 
     /** Its writes exceed the payload limit. */
     record TooLarge() implements Outcome {}
+
+    /** Its writes do not fit the heaps, or a low disk. */
+    record Refused(ZabException failure) implements Outcome {}
 
     /** Its writes need a version that is not active. */
     record Parked(int version) implements Outcome {}

@@ -63,7 +63,7 @@ public record Run<S>(Update<S> update, Outcome outcome, List<Part> parts, long b
     /** Keeps only the reads, which must still be confirmed: on a newer state, the function might write something else. */
     Run<S> refused(ZabException failure) {
         List<Part> reads = parts.stream().map(Run::withoutWrites).toList();
-        return new Run<>(update, new Outcome.Threw(failure), reads, PatchFormat.sizeOf(reads), false);
+        return new Run<>(update, new Outcome.Refused(failure), reads, PatchFormat.sizeOf(reads), false);
     }
 
     private static Part withoutWrites(Part part) {

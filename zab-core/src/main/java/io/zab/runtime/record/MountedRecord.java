@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.MountHost;
 import io.zab.MountListener;
 import io.zab.NotAppliedException;
+import io.zab.codec.MapCodec;
 import io.zab.codec.RecordSchema;
 import io.zab.concurrent.ZabFuture;
 import io.zab.record.state.Patch;
@@ -140,6 +141,7 @@ public final class MountedRecord<S> implements MountListener {
     @Override
     public void onStart(MountHost mountHost) {
         RecordHost host = (RecordHost) mountHost;
+        host.heap().add(name, schema.maps().stream().map(MapCodec::name).toList(), machine::head);
         ServedState served = new ServedState(machine, host.scope().board());
         Running<S> started = new Running<>(
                 host,

@@ -3,6 +3,7 @@ package io.zab.runtime.record;
 import io.zab.MountHost;
 import io.zab.ZabException;
 import io.zab.runtime.admission.Permits;
+import io.zab.runtime.heap.RecordLimit;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.FootprintHost;
 import io.zab.runtime.request.PendingAnswer;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** The parts of its node that a replicated record needs beyond those of any mount. */
 public interface RecordHost extends MountHost, FootprintHost {
     NodeScope scope();
+
+    RecordLimit heap();
 
     Callbacks callbacks();
 

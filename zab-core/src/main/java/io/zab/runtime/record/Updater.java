@@ -13,6 +13,7 @@ import io.zab.record.state.PatchFormat;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Verdict;
 import io.zab.record.update.Attempt;
+import io.zab.record.update.Capacity;
 import io.zab.record.update.Driver;
 import io.zab.record.update.Outcome;
 import io.zab.record.update.Proposer;
@@ -32,6 +33,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a record's {@link Proposer} to its callers and its node. One thread runs the proposer and all functions. */
@@ -201,6 +203,12 @@ final class Updater<S> implements Driver<S> {
     }
 
     @Override
+    public Capacity capacity() {
+        ZabException problem = host.refuseGrowth();
+        return host.heap().capacity(problem == null ? null : new Capacity.LowDisk(problem, Footprint.BYTES_MAX));
+    }
+
+    @Override
     public @Nullable Update<S> poll() {
         return calls.arrivals.poll();
     }
@@ -209,7 +217,8 @@ final class Updater<S> implements Driver<S> {
     public void propose(Attempt<S> attempt) {
         long start = System.nanoTime();
         Duration deadline = Duration.ofNanos(attempt.deadlineNanos() - start);
-        whenDone(host.propose(attempt.command(), 1, deadline, lane), (verdict, failure) -> {
+        Supplier<Footprint> footprint = () -> attempt.addsNothing() ? Footprint.DELETION : Footprint.GROWTH;
+        whenDone(host.propose(attempt.command(), 1, deadline, lane, footprint), (verdict, failure) -> {
             long took = System.nanoTime() - start;
             if (verdict == Verdict.WON) {
                 returning.onAnswer(attempt.runs().size(), took, start + took);
@@ -278,6 +287,7 @@ final class Updater<S> implements Driver<S> {
                 case Outcome.Returned returned -> call.decide(returned.result());
                 case Outcome.Threw(Throwable thrown) -> call.failUncounted(() -> thrown);
                 case Outcome.TooLarge _ -> call.failUncounted(host::refuseAsTooLarge);
+                case Outcome.Refused refused -> call.fail(refused::failure);
                 case Outcome.Parked _ -> {
                     parks = true;
                     yield false;

@@ -141,7 +141,7 @@ final class SerialModel {
             case Outcome.Returned(Object result) -> (Result) result;
             case Outcome.Threw(Result result) -> result;
             case Outcome.Threw(Throwable thrown) -> throw new AssertionError(each.update() + " failed", thrown);
-            case Outcome.TooLarge _, Outcome.Parked _ -> null;
+            case Outcome.TooLarge _, Outcome.Refused _, Outcome.Parked _ -> null;
         };
     }
 

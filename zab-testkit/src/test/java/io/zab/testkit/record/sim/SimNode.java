@@ -292,7 +292,7 @@ final class SimNode implements ProcessClient, Driver<Store> {
                 case Outcome.Parked _ -> run.count(Activity.PARKED_UPDATES);
                 case Outcome.Threw _ -> run.count(Activity.EXCEPTIONS);
                 case Outcome.TooLarge _ -> run.count(Activity.TOO_LARGE_UPDATES);
-                case Outcome.Returned _ -> {}
+                case Outcome.Returned _, Outcome.Refused _ -> {}
             }
             if (update.end == null && !(each.outcome() instanceof Outcome.Parked)) {
                 run.model.onAnswer(each, head);
