@@ -105,8 +105,10 @@ class UnreadOutputTest {
     }
 
     private void start(String... arguments) throws IOException {
+        // As in the jar's manifest. Otherwise the JVM itself writes a warning to the pipe, and waits.
+        List<String> flags = List.of("--enable-native-access=ALL-UNNAMED", "-Xmx192m", "-XX:TieredStopAtLevel=1");
         server = ChildJvm.builder(
-                        List.of("-Xmx192m", "-XX:TieredStopAtLevel=1"), WithFullPipes.class, List.of(arguments))
+                        flags, WithFullPipes.class, List.of(arguments))
                 .start();
     }
 
