@@ -48,7 +48,7 @@ public final class HealthChecks {
         }
         if (statusAge.compareTo(timeout.multipliedBy(UNREADY_TIMEOUTS)) > 0) {
             Check blocked = Check.failed("the protocol thread has not run for " + statusAge.toMillis()
-                    + " ms. Take a thread dump, and check for a blocking log appender or metrics listener");
+                    + " ms. Take a thread dump, and check for a blocking mount or metrics listener");
             boolean dead = statusAge.compareTo(timeout.multipliedBy(DEAD_TIMEOUTS)) > 0;
             return new NodeHealth(dead ? blocked : basic.live(), blocked, blocked);
         }

@@ -107,9 +107,8 @@ class UnreadOutputTest {
     private void start(String... arguments) throws IOException {
         // As in the jar's manifest. Otherwise the JVM itself writes a warning to the pipe, and waits.
         List<String> flags = List.of("--enable-native-access=ALL-UNNAMED", "-Xmx192m", "-XX:TieredStopAtLevel=1");
-        server = ChildJvm.builder(
-                        flags, WithFullPipes.class, List.of(arguments))
-                .start();
+        server =
+                ChildJvm.builder(flags, WithFullPipes.class, List.of(arguments)).start();
     }
 
     private void awaitWrite(Callable<Boolean> attempt) throws Exception {
