@@ -276,7 +276,8 @@ public final class Zab implements Recipes, AutoCloseable {
         if (ClientProperties.areGiven(values)) {
             if (!NO_SETUP.equals(setup)) {
                 values.report(Key.SERVERS
-                        + " starts no node, so there is no builder to set up. Omit that argument, or run an observer");
+                        + " starts no node, so there is no builder to set up. Omit that argument. A record or state"
+                        + " machine needs voters that run your application");
             }
             return new Zab(new ClientProperties(values).start()).onShutdown(action);
         }

@@ -25,11 +25,6 @@ public final class LayoutFiles {
         this.warnings = warnings;
     }
 
-    /** Returns the changes that give a value of one release another meaning in the other. */
-    public static List<String> misreadings(CodecLayout from, CodecLayout to) {
-        return to.conflictsWith(from, Integer.MAX_VALUE);
-    }
-
     /**
      * Returns why these mounts must not read the directory's log, or null. It changes no file, and covers the versions that the
      * node has seen active. {@link MountLayouts} checks any other at its activation.

@@ -11,7 +11,7 @@ import io.zab.record.state.Patch;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.StateFormat;
 import io.zab.record.state.Verdict;
-import io.zab.runtime.mount.LayoutFiles;
+import io.zab.runtime.mount.VersionedRestore;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of a replicated record. Any thread may read its latest state. */
-public final class RecordMachine implements TypedStateMachine<Patch, Verdict>, SizedState {
+public final class RecordMachine implements TypedStateMachine<Patch, Verdict>, SizedState, VersionedRestore {
     /** The last byte is the format's version. */
     private static final int SNAPSHOT_MAGIC = 0xD7524301;
 
@@ -70,12 +70,16 @@ public final class RecordMachine implements TypedStateMachine<Patch, Verdict>, S
 
     @Override
     public void restore(DataInputStream in) throws IOException {
+        restore(in, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public void restore(DataInputStream in, int activeVersion) throws IOException {
         if (in.readInt() != SNAPSHOT_MAGIC) {
             throw new IOException("the snapshot is not that of a replicated record."
                     + " If a state machine has used this id, give the record another");
         }
-        List<String> changes =
-                LayoutFiles.misreadings(CodecLayout.parse(Codec.strings().read(in)), layout);
+        List<String> changes = misreadingsOf(Codec.strings().read(in), activeVersion);
         if (!changes.isEmpty()) {
             throw new IOException("the record has changed since the snapshot was written, so this release would misread"
                     + " it. Go back to the previous release. " + String.join(". ", changes));
@@ -83,6 +87,14 @@ public final class RecordMachine implements TypedStateMachine<Patch, Verdict>, S
         head = null;
         head = StateFormat.read(in);
         onChange.run();
+    }
+
+    private List<String> misreadingsOf(String storedLayout, int activeVersion) {
+        try {
+            return layout.misreadingsOfData(CodecLayout.parse(storedLayout), activeVersion);
+        } catch (IllegalArgumentException _) {
+            return List.of(); // It has a newer zab's type or an older one's unescaped name, so it proves no change.
+        }
     }
 
     /** Omits the layout, so that two releases agree. */
