@@ -85,7 +85,7 @@ class ClientUpgradeTest extends ProcessUpgrade {
         assertEqualState();
 
         EmbeddedUpgradeTest.assertNoOccurrenceStartedTwice(runs);
-        assertNoTurnsOverlapped();
+        assertNoTurnsOverlapped(turns);
     }
 
     /** A second forced release by the previous release frees the lock, until version 10 of the recipes is active. */
@@ -127,17 +127,6 @@ class ClientUpgradeTest extends ProcessUpgrade {
             await(
                     "a turn of the " + client + " service",
                     () -> Files.readString(turns).indexOf(client + " end", before) >= 0);
-        }
-    }
-
-    private void assertNoTurnsOverlapped() throws IOException {
-        List<String> events = Files.readAllLines(turns);
-        long lastToken = 0;
-        for (int i = 0; i < events.size(); i += 2) {
-            assertThat(events.get(i + 1)).isEqualTo(events.get(i).replace(" begin", " end"));
-            long token = Long.parseLong(events.get(i).split(" ")[0]);
-            assertThat(token).as("the token after %d", lastToken).isGreaterThan(lastToken);
-            lastToken = token;
         }
     }
 

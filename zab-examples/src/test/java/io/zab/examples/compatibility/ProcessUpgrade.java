@@ -164,6 +164,18 @@ abstract class ProcessUpgrade {
         return answer;
     }
 
+    /** Checks the file of some {@link Contender}s. */
+    static void assertNoTurnsOverlapped(Path turns) throws IOException {
+        List<String> events = Files.readAllLines(turns);
+        long lastToken = 0;
+        for (int i = 0; i < events.size(); i += 2) {
+            assertThat(events.get(i + 1)).isEqualTo(events.get(i).replace(" begin", " end"));
+            long token = Long.parseLong(events.get(i).split(" ")[0]);
+            assertThat(token).as("the token after %d", lastToken).isGreaterThan(lastToken);
+            lastToken = token;
+        }
+    }
+
     Path home(int id) throws IOException {
         return Files.createDirectories(directory.resolve("node-" + id));
     }

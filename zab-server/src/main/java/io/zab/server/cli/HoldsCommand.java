@@ -23,7 +23,6 @@ final class HoldsCommand extends CommandGroup {
                 .addSubcommand(new Release(terminal));
     }
 
-    /** Returns 0 for a server of the previous release too. */
     private static long lingerSeconds(Map<?, ?> reply) {
         return reply.get("lingerMillis") instanceof Number millis ? Math.ceilDiv(millis.longValue(), 1000) : 0;
     }
