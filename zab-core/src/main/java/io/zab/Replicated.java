@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Stored types change only by {@link Since}.</b> Methods may change freely.
  * </ul>
  *
- * <p><b>The maps</b> behave like a {@code TreeMap} or {@code TreeSet} with all views, and refuse null. A value that a function
- * changes in place is stored, and a set or map within a value keeps its order. Two keys are the same if their bytes are, so the
- * decimals 1.0 and 1.00 differ. zab never calls a key's {@code compareTo}: numbers, strings, times and UUIDs have their natural
- * order, and a record has that of its components.
+ * <p><b>The maps</b> behave like the JDK's with all views, and refuse null. A value that a function changes in place is stored,
+ * and a set or map within a value keeps its order. zab never calls a key's {@code equals} or {@code compareTo}. In a sorted
+ * component, numbers, strings, times and UUIDs have their natural order, and a record has that of its components. The decimals 1.0
+ * and 1.00 are equal there, and a record's key is refused if another key has its number with a different scale.
  * Each read of a key or value runs its constructors, which must therefore accept all that any release has stored.
  *
  * <p>An instance belongs to one start of one node. All methods may be called by any thread, and futures complete as described

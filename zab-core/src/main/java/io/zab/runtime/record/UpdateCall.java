@@ -5,6 +5,7 @@ import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.ZabException;
 import io.zab.record.update.Update;
+import io.zab.record.view.FirstPuts;
 import io.zab.runtime.request.PendingAnswer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.support.Nanos;
@@ -34,6 +35,7 @@ final class UpdateCall<S> extends PendingAnswer implements Update<S> {
     final Updater<S> updater;
     private final RecordHost host;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.UNSENT);
+    private final FirstPuts firstPuts = new FirstPuts();
     private volatile int parkedFor;
 
     /** Set before it ends with its function's own exception, or with a failure that the node has counted. */
@@ -101,6 +103,11 @@ final class UpdateCall<S> extends PendingAnswer implements Update<S> {
             withdraw(deadlineFailure());
         }
         return phase.get() != Phase.WITHDRAWN && !isDecided();
+    }
+
+    @Override
+    public FirstPuts firstPuts() {
+        return firstPuts;
     }
 
     @Override
