@@ -9,12 +9,12 @@ import org.springframework.core.ParameterizedTypeReference;
  * Creates codecs that store values as JSON, with the application's {@code JsonMapper} bean. Inject this bean.
  *
  * <p>A codec stores a 32-bit length and the JSON in UTF-8. It also reads JSON that Jackson 2 wrote with its defaults.
- * Unlike Jackson 2, Spring Boot's mapper refuses a record that lacks a primitive component. To read that as 0 or false, set
- * {@code spring.jackson.deserialization.fail-on-null-for-primitives=false}.
+ * A missing primitive is zero or false, unless the JSON also has an unknown property, which may be a misspelling.
  *
  * <p>While a reader still uses Jackson 2, set {@code spring.jackson.use-jackson2-defaults=true}: it would refuse an
  * enum's {@code toString()}. Give a getter that begins with two capitals, such as {@code getURL()}, its name of Jackson
- * 2 with {@code @JsonProperty("url")}. The codecs write a {@code Month} by its name.
+ * 2 with {@code @JsonProperty("url")}. The codecs write a {@code Month} by its name, and also an enum whose
+ * constants share a {@code toString()}.
  */
 public final class JsonCodecs {
     private final BeanFactory beans;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -50,7 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Exchanges values with an application on Jackson 2, as a stored message does, and a rolling deploy in both directions. */
 class StoredJsonTest {
     /** The mapper that Spring Boot 3.5 configures. */
-    private static final ObjectMapper JACKSON_2 = new ObjectMapper()
+    static final ObjectMapper JACKSON_2 = new ObjectMapper()
             .findAndRegisterModules()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -112,6 +113,7 @@ class StoredJsonTest {
 
     static final class Labelled {
         private final Comparable<String> label = "fixed";
+        public final List<String> tags = new ArrayList<>();
         public int size;
 
         public Comparable<String> getLabel() {
@@ -119,7 +121,7 @@ class StoredJsonTest {
         }
     }
 
-    private static JsonMapper bootsMapper(String... properties) {
+    static JsonMapper bootsMapper(String... properties) {
         AtomicReference<JsonMapper> mapper = new AtomicReference<>();
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class))
@@ -132,11 +134,11 @@ class StoredJsonTest {
         return new JsonCodecs(new StaticListableBeanFactory(Map.of("mapper", mapper))).of(type);
     }
 
-    private static <T> T read(JsonMapper mapper, String json, Class<T> type) throws IOException {
+    static <T> T read(JsonMapper mapper, String json, Class<T> type) throws IOException {
         return codec(mapper, type).decode(Codec.bytes().encode(json.getBytes(UTF_8)));
     }
 
-    private static <T> String write(JsonMapper mapper, Object value, Class<T> type) throws IOException {
+    static <T> String write(JsonMapper mapper, Object value, Class<T> type) throws IOException {
         return Codec.strings().decode(codec(mapper, type).encode(type.cast(value)));
     }
 
@@ -225,9 +227,46 @@ class StoredJsonTest {
         assertThat(write(DEFAULT, new Due(Month.MAY), Due.class)).isEqualTo("{\"month\":\"05\"}");
     }
 
+    record Limits(int refundMax, boolean audit, char grade, double rate) {
+        public boolean isStrict() {
+            return refundMax < 100;
+        }
+    }
+
+    record Regions(Map<String, Limits> limits) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Tolerant(int refundMax) {}
+
+    @Test
+    void missingPrimitiveIsZeroOrFalse() throws IOException {
+        Limits stored = new Limits(50, false, '\0', 0);
+
+        assertThat(read(DEFAULT, "{\"refundMax\":50}", Limits.class)).isEqualTo(stored);
+        assertThat(read(DEFAULT, "{\"refundMax\":50,\"strict\":true}", Limits.class))
+                .isEqualTo(stored);
+        assertThat(read(DEFAULT, "{\"limits\":{\"eu\":{\"refundMax\":50}}}", Regions.class))
+                .isEqualTo(new Regions(Map.of("eu", stored)));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"{}", "{\"items\":null,\"urgent\":null}", "{\"colour\":{\"name\":\"red\"}}"})
-    void applicationsMapperDecidesWhetherAPrimitiveMayBeMissing(String json) throws IOException {
+    @ValueSource(classes = {Limits.class, Tolerant.class})
+    void misspeltPrimitiveIsRefusedByName(Class<?> type) {
+        assertThatIOException()
+                .isThrownBy(() -> read(DEFAULT, "{\"refundMx\":50}", type))
+                .withMessageContaining("refundMx");
+    }
+
+    @Test
+    void unknownPropertyIsIgnoredIfNothingIsMissing() throws IOException {
+        assertThat(read(DEFAULT, "{\"items\":2,\"urgent\":true,\"colour\":1}", Order.class)
+                        .items())
+                .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"items\":null,\"urgent\":null}", "{\"colour\":{\"name\":\"red\"}}"})
+    void applicationsMapperDecidesAboutANullOrMisspeltPrimitive(String json) throws IOException {
         JsonMapper lenient = bootsMapper("spring.jackson.deserialization.fail-on-null-for-primitives=false");
 
         assertThatIOException().isThrownBy(() -> read(DEFAULT, json, Order.class));
@@ -259,8 +298,10 @@ class StoredJsonTest {
 
     @Test
     void finalFieldThatCannotBeReadIsSkipped() throws IOException {
-        assertThat(read(DEFAULT, "{\"label\":{},\"size\":2}", Labelled.class).size)
-                .isEqualTo(2);
+        Labelled labelled = read(DEFAULT, "{\"label\":{},\"size\":2,\"tags\":[\"a\"]}", Labelled.class);
+
+        assertThat(labelled.size).isEqualTo(2);
+        assertThat(labelled.tags).containsExactly("a");
     }
 
     @Test

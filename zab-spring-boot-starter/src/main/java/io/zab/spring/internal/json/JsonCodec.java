@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
@@ -20,6 +22,7 @@ import tools.jackson.databind.deser.AbstractDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import tools.jackson.databind.deser.std.ContainerDeserializerBase;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Stores a JSON document with its length, so that it can be one of several values in a stream. */
@@ -49,13 +52,24 @@ final class JsonCodec<T> implements Codec<T> {
 
     private final ObjectWriter writer;
     private final ObjectReader reader;
-    private final ObjectReader lenientReader;
+    private final Supplier<ObjectReader> completingReader;
 
-    private JsonCodec(JsonMapper mapper, JavaType type) {
-        JsonMapper lenient = StoredForms.addTo(mapper);
-        this.writer = lenient.writerFor(type);
-        this.reader = mapper.readerFor(type);
-        this.lenientReader = lenient.readerFor(type);
+    private JsonCodec(JsonMapper application, JavaType type) {
+        StoredForms forms = StoredForms.of(application);
+        this.writer = forms.mapper().writerFor(type);
+        // A final field may have a type for which Jackson finds no deserializer. The application's mapper skips it.
+        boolean readsStoredForms = hasDeserializer(forms.mapper(), type);
+        this.reader = (readsStoredForms ? forms.mapper() : application).readerFor(type);
+        this.completingReader = SingletonSupplier.of(() ->
+                (readsStoredForms ? forms.completing().get() : MissingPrimitives.addTo(application)).readerFor(type));
+    }
+
+    private static boolean hasDeserializer(JsonMapper mapper, JavaType type) {
+        try {
+            return mapper._deserializationContext().findRootValueDeserializer(type) != null;
+        } catch (JacksonException _) {
+            return false;
+        }
     }
 
     /** Returns a codec for the type, which must be that of {@code T}, or null if the application has no mapper. */
@@ -112,13 +126,17 @@ final class JsonCodec<T> implements Codec<T> {
 
     private @Nullable T fromJson(byte[] json) throws IOException {
         try {
-            return lenientReader.readValue(json);
-        } catch (JacksonException _) {
-            // A final field may hold what Jackson can only write. The application's mapper skips it.
+            return reader.readValue(json);
+        } catch (JacksonException refusal) {
             try {
-                return reader.readValue(json);
+                return completingReader.get().readValue(json);
             } catch (JacksonException e) {
-                throw new IOException(e.getMessage(), e);
+                // The unknown property comes first, because a report of the error may be cut short.
+                String typo = e instanceof UnrecognizedPropertyException unknown
+                                && !(refusal instanceof UnrecognizedPropertyException)
+                        ? "The property \"" + unknown.getPropertyName() + "\" is unknown. "
+                        : "";
+                throw new IOException(typo + refusal.getMessage(), refusal);
             }
         }
     }

@@ -1,93 +1,90 @@
 package io.zab.spring.internal.json;
 
 import java.io.Serial;
-import java.util.List;
-import java.util.Locale;
+import java.lang.reflect.Modifier;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.springframework.util.ConcurrentReferenceHashMap;
-import org.springframework.util.StringUtils;
-import tools.jackson.databind.DeserializationContext;
+import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.MapperFeature;
-import tools.jackson.databind.PropertyName;
-import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.deser.DeserializationProblemHandler;
-import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.impl.SetterlessProperty;
 import tools.jackson.databind.introspect.AnnotatedField;
-import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
-import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Lets a mapper read what was stored with the defaults of Jackson 2 as well as with those of Jackson 3. A message or a
- * setting outlives the mapper that wrote it, and without this it would be refused or lose a field.
+ * The copies of an application's mapper that read a value as it was stored, with the defaults of Jackson 2 or of Jackson 3.
+ * A message or a setting outlives the mapper that wrote it, and without them it would be refused or lose a field.
+ *
+ * @param mapper writes, and reads first
+ * @param completing also reads {@link MissingPrimitives}
  */
-final class StoredForms {
+record StoredForms(JsonMapper mapper, Supplier<JsonMapper> completing) {
     /** A new mapper inspects every class again, and an application may ask for a codec in each request. */
-    private static final Map<JsonMapper, JsonMapper> COPIES = new ConcurrentReferenceHashMap<>();
+    private static final Map<JsonMapper, StoredForms> COPIES = new ConcurrentReferenceHashMap<>();
 
-    private StoredForms() {}
-
-    /** Returns a copy of the mapper that also reads those forms, and writes {@link MonthNames}. */
-    static JsonMapper addTo(JsonMapper mapper) {
-        return COPIES.computeIfAbsent(mapper, StoredForms::copy);
+    static StoredForms of(JsonMapper application) {
+        return COPIES.computeIfAbsent(application, StoredForms::copy);
     }
 
-    private static JsonMapper copy(JsonMapper mapper) {
-        JsonMapper.Builder copy = mapper.rebuild();
-        return copy.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-                .annotationIntrospector(
-                        new AnnotationIntrospectorPair(copy.annotationIntrospector(), new LowerCaseNames()))
-                .addHandler(new EnumTexts())
+    private static StoredForms copy(JsonMapper application) {
+        Properties properties = new Properties(application.isEnabled(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS));
+        JsonMapper.Builder copy = application.rebuild();
+        JsonMapper mapper = copy.enable(
+                        MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS, MapperFeature.USE_GETTERS_AS_SETTERS)
+                .annotationIntrospector(new AnnotationIntrospectorPair(
+                        new EnumTexts(),
+                        new AnnotationIntrospectorPair(copy.annotationIntrospector(), new BeanConventions())))
+                .addModule(new SimpleModule(StoredForms.class.getName()).setDeserializerModifier(properties))
                 .addModule(MonthNames.MODULE)
                 .build();
+        return new StoredForms(mapper, SingletonSupplier.of(() -> MissingPrimitives.addTo(mapper)));
     }
 
-    /** Jackson 2 writes a constant's name, and Jackson 3 its {@code toString()}. */
-    private static final class EnumTexts extends DeserializationProblemHandler {
-        @Override
-        public Object handleWeirdStringValue(
-                DeserializationContext context, Class<?> type, String text, String failure) {
-            return constant(type, text);
-        }
-
-        @Override
-        public Object handleWeirdKey(DeserializationContext context, Class<?> type, String text, String failure) {
-            return constant(type, text);
-        }
-
-        private static Object constant(Class<?> type, String text) {
-            return Stream.ofNullable(type.getEnumConstants())
-                    .<Object>flatMap(Stream::of)
-                    .filter(each -> ((Enum<?>) each).name().equals(text)
-                            || each.toString().equals(text))
-                    .findFirst()
-                    .orElse(NOT_HANDLED);
-        }
-    }
-
-    /** Jackson 2 writes all leading capitals of a getter in lower case, so {@code getETag()} gives "etag". */
-    private static final class LowerCaseNames extends NopAnnotationIntrospector {
+    /** Decides how to read each property that is written, but has no setter. */
+    private static final class Properties extends ValueDeserializerModifier {
         @Serial
         private static final long serialVersionUID = 1;
 
-        private static final Pattern CAPITALS = Pattern.compile("(\\p{Lu}{2,})(.*)");
+        private final boolean applicationReadsFinalFields;
+
+        Properties(boolean applicationReadsFinalFields) {
+            this.applicationReadsFinalFields = applicationReadsFinalFields;
+        }
 
         @Override
-        public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated member) {
-            Matcher name = CAPITALS.matcher(
-                    switch (member) {
-                        case AnnotatedMethod setter -> setter.getName().replaceFirst("^set", "");
-                        case AnnotatedField field -> StringUtils.capitalize(field.getName());
-                        default -> "";
-                    });
-            return name.matches()
-                    ? List.of(PropertyName.construct(name.group(1).toLowerCase(Locale.ROOT) + name.group(2)))
-                    : null;
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config, BeanDescription.Supplier bean, BeanDeserializerBuilder builder) {
+            for (BeanPropertyDefinition definition : bean.get().findProperties()) {
+                SettableBeanProperty property = builder.findProperty(definition.getFullName());
+                if (property instanceof SetterlessProperty
+                        && definition.getMetadata().getMergeInfo() == null) {
+                    if (bean.isRecordType()) {
+                        builder.removeProperty(definition.getFullName());
+                        property = null;
+                    } else {
+                        builder.addOrReplaceProperty(GetterProperty.of(property, bean.get()), true);
+                    }
+                } else if (property != null
+                        && property.getMember() instanceof AnnotatedField field
+                        && Modifier.isFinal(field.getModifiers())
+                        && !applicationReadsFinalFields
+                        && !definition.isExplicitlyIncluded()) {
+                    builder.addOrReplaceProperty(new FinalProperty(property), true);
+                }
+                if (property == null && definition.hasGetter() && builder.getAnySetter() == null) {
+                    // A computed property is not an unknown one.
+                    builder.addIgnorable(definition.getName());
+                }
+            }
+            return builder;
         }
     }
 }
