@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Mount;
 import io.zab.Replicated;
 import io.zab.embedded.TestServer;
+import io.zab.embedded.Zab;
+import jakarta.annotation.PostConstruct;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -99,6 +103,44 @@ class ReplicatedBeanTest {
                 .run(ReplicatedBeanTest::assertBooks);
 
         assertThat(directory).isEmptyDirectory();
+    }
+
+    static class Usher {
+        @Autowired
+        Replicated<Seats> seats;
+
+        @PostConstruct
+        void reserve() throws Exception {
+            seats.execute(all -> all.guests().put("A1", "press")).get();
+        }
+    }
+
+    static class PatientUsher extends Usher {
+        @Autowired
+        Zab zab;
+    }
+
+    @Test
+    void updateInPostConstructIsExplained() {
+        Contexts.standalone(directory)
+                .withUserConfiguration(Theatre.class)
+                .withBean("usher", Usher.class)
+                .run(context -> {
+                    FailureAnalysis analysis = new EarlyUseFailureAnalyzer().analyze(context.getStartupFailure());
+
+                    assertThat(analysis.getDescription()).contains("\"usher\"", "@PostConstruct");
+                    assertThat(analysis.getAction()).contains("Inject Zab");
+                });
+    }
+
+    @Test
+    void updateInPostConstructWorksInABeanThatInjectsZab() {
+        Contexts.standalone(directory)
+                .withUserConfiguration(Theatre.class)
+                .withBean(PatientUsher.class)
+                .run(context -> assertThat(
+                                context.getBean(Desk.class).seats().read().get().guests())
+                        .containsEntry("A1", "press"));
     }
 
     @Test
