@@ -75,9 +75,8 @@ class TypedSettingsTest {
                 "zab.join-only: true",
                 "zab.peers[0]=1=a:7400",
                 "zab.backup.dir=/mnt/backups",
-                "server.port=8080",
-                "ZAB_JOIN_ONLY=true",
-                "# The other nodes"
+                "zab.joinOnly=true",
+                "ZAB_JOIN_ONLY=true"
             })
     void pathThatSwallowsTheNextLineIsRefused(String next) throws IOException {
         Properties file = new Properties();
@@ -90,14 +89,26 @@ class TypedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"env=prod/zab", "zab.data", "v1.2=new", "disk#2/zab", "zab.d/node-1"})
+    @ValueSource(
+            strings = {
+                "env=prod/zab",
+                "zab.data",
+                "v1.2=new",
+                "disk#2/zab",
+                "zab.d/node-1",
+                "C# projects/data",
+                "runs/replicaId=2",
+                "topology.zone=a/zab",
+                "NODE_ID=2",
+                "zab.run=2/data"
+            })
     void pathThatOnlyResemblesASettingIsAccepted(String name) {
         assertThat(TypedText.path("zab.data-dir", name)).isEqualTo(Path.of(name));
     }
 
     @Test
     void existingParentThatIsNamedLikeASettingIsAccepted() throws IOException {
-        Path data = Files.createDirectory(directory.resolve("topology.zone=a")).resolve("zab");
+        Path data = Files.createDirectory(directory.resolve("zab.id=1")).resolve("zab");
 
         assertThat(TypedText.path("zab.data-dir", data.toString())).isEqualTo(data);
     }

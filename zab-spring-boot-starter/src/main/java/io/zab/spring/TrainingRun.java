@@ -6,8 +6,10 @@ import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.Values;
 import io.zab.embedded.internal.client.ManagedClient;
 import io.zab.spring.internal.test.IsolatedNode;
+import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
@@ -20,19 +22,29 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Gives the run that trains an AOT cache a standalone node in memory. That run often lacks production's keys and hosts,
+ * Gives the run that trains an archive or AOT cache a standalone node in memory. That run often lacks production's keys and hosts,
  * and Spring halts the JVM without closing a bean, so a real node would fail or leave its files in the image.
  */
 final class TrainingRun implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String NAME = "zabTrainingRun";
 
+    /** Leaves out {@code AutoCreateSharedArchive}, which is meant for the runs of production. */
+    private static final Pattern RECORDING_OPTION =
+            Pattern.compile("-XX:((ArchiveClassesAtExit|DumpLoadedClassList|AOTCacheOutput)=.+|AOTMode=record)");
+
     /** Reads the flag where Spring does. In the environment it has no effect, and the application would go on to serve. */
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         String exit = SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME);
-        if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(exit)) {
+        if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(exit) && isRecording()) {
             isolate(context.getEnvironment());
         }
+    }
+
+    /** A one-shot job may also exit on refresh, and its writes must reach the cluster. */
+    private static boolean isRecording() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .anyMatch(RECORDING_OPTION.asMatchPredicate());
     }
 
     static void isolate(ConfigurableEnvironment environment) {
@@ -42,7 +54,7 @@ final class TrainingRun implements ApplicationContextInitializer<ConfigurableApp
         }
         environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
         LoggerFactory.getLogger(ZabAutoConfiguration.class)
-                .info("spring.context.exit is set, so zab runs alone and in memory");
+                .info("This is a training run with spring.context.exit, so zab runs alone and in memory");
     }
 
     static boolean isActive(ConfigurableEnvironment environment) {

@@ -48,13 +48,14 @@ class TrainingRunTest {
                 .withInitializer(context -> TrainingRun.isolate(context.getEnvironment()));
     }
 
-    @Test
-    void runThatExitsOnRefreshUsesZabAndLeavesNoFiles(@TempDir Path logs) throws Exception {
+    /** Runs the service until its context is refreshed, and returns its output. */
+    private String exitOnRefresh(Path logs, String option) throws Exception {
         Path log = logs.resolve("log");
         Process service = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
+                        option,
                         "-Dspring.context.exit=onRefresh",
                         "-cp",
                         System.getProperty("java.class.path"),
@@ -72,9 +73,23 @@ class TrainingRunTest {
             service.destroyForcibly();
         }
 
-        assertThat(Files.readString(log)).contains("Invoice 1").doesNotContain("has served");
-        assertThat(service.exitValue()).isZero();
+        assertThat(service.exitValue()).as(Files.readString(log)).isZero();
+        return Files.readString(log);
+    }
+
+    @Test
+    void trainingRunUsesZabAndLeavesNoFiles(@TempDir Path logs) throws Exception {
+        // The other options need a class path of jars.
+        assertThat(exitOnRefresh(logs, "-XX:DumpLoadedClassList=" + logs.resolve("classes")))
+                .contains("Invoice 1")
+                .doesNotContain("has served");
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void jobThatExitsOnRefreshKeepsItsWrite(@TempDir Path logs) throws Exception {
+        assertThat(exitOnRefresh(logs, "-Xshare:auto")).contains("Invoice 1");
+        assertThat(exitOnRefresh(logs, "-Xshare:auto")).contains("Invoice 2");
     }
 
     @ParameterizedTest

@@ -6,6 +6,10 @@ import static io.zab.spring.PropertiesTest.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.embedded.TestServer;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.Key;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -68,14 +73,9 @@ class VariablesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ZAB_BACKUPDIR=secret                  | Did you mean ZAB_BACKUP_DIR?
-            ZAB_BACKUP_DIRECTORY=secret           | Did you mean ZAB_BACKUP_DIR?
             ZAB_NAME_SPACE=secret                 | Did you mean ZAB_NAMESPACE?
             ZAB_LEASE=secret                      | Did you mean ZAB_RECIPES_LEASE?
             ZAB_CLSUTER=secret                    | Did you mean ZAB_CLUSTER?
-            ZAB_CLUSTER_NAME=secret               | Did you mean ZAB_CLUSTER?
-            ZAB_ID_1=secret                       | is not a setting
-            ZAB_QUEUES_ORDERS_MAX_SIZE=secret     | is not a setting
-            ZAB_ZOOKEEPER_SASL_USERS_EVE=secret   | is not a setting
             ZAB_NAMESPACE=a ZAB_NAME_SPACE=secret | ZAB_NAME_SPACE is not a setting
             ZAB_JOIN_ONLY=false ZAB_JOINONLY=true | zab.join-only is set twice
             ZAB_CLIENT_ADDRESS=secret             | zab.client.address works only in
@@ -85,6 +85,41 @@ class VariablesTest {
     void nameThatIsNotAppliedFailsTheStart(String pairs, String message) {
         assertThat(failureOf(with(standalone(directory), pairs)))
                 .contains(message)
+                .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ZAB_CLUSTER_NAME             | Did you mean ZAB_CLUSTER?
+            zab.cluster.name             | Did you mean zab.cluster?
+            ZAB_BACKUP_DIRECTORY         | Did you mean ZAB_BACKUP_DIR?
+            ZAB_ID_1                     | Did you mean ZAB_ID?
+            ZAB_QUEUES_ORDERS_MAX_SIZE   | is not a setting
+            ZAB_ZOOKEEPER_SASL_USERS_EVE | is not a setting
+            ZAB_BACKUP_PATH              | Did you mean ZAB_BACKUP_DIR or
+            ZAB_JOIN                     | Did you mean ZAB_JOIN_ONLY?
+            """)
+    void nameThatExtendsAKeyOrIsInAGroupIsIgnoredWithAWarning(String name, String message) {
+        Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        try {
+            with(standalone(directory), name + "=secret ZAB_LOG_LEVEL=WARN")
+                    .run(context -> assertThat(context).hasSingleBean(Zab.class));
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.startsWith("Ignoring"))
+                .singleElement()
+                .asString()
+                .contains(name, message)
                 .doesNotContain("secret");
     }
 

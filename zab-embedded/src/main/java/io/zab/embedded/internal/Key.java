@@ -164,8 +164,19 @@ public enum Key {
                 .filter(key -> key.isNear(name) || key.typos(name) <= Math.min(3, (rest.length() + 1) / 3))
                 .min(Comparator.comparingInt(key -> key.typos(name)))
                 .stream();
-        List<String> similar = (matching.isEmpty() ? nearest : matching.stream())
-                .map(key -> name.startsWith("ZAB_")
+        return question(matching.isEmpty() ? nearest : matching.stream(), name);
+    }
+
+    /** Like {@link #suggestion}, but falls back to the keys of the name's group. */
+    static String suggestionInGroup(String name, Launcher launcher) {
+        String suggestion = suggestion(name, launcher);
+        return suggestion.isEmpty()
+                ? question(groupOf(name).filter(key -> key.launchers.contains(launcher)), name)
+                : suggestion;
+    }
+
+    private static String question(Stream<Key> keys, String name) {
+        List<String> similar = keys.map(key -> name.startsWith("ZAB_")
                         ? key.property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
                         : key.property)
                 .toList();
@@ -177,18 +188,44 @@ public enum Key {
         return Stream.of(values()).anyMatch(key -> key.isNear(name));
     }
 
-    /**
-     * Matches one typing error in five letters, this key with an addition, and its flag if that only omits the group, as
-     * {@code ZAB_LEASE} does. After a key of one word, the addition must be a new word, unlike in {@code ZAB_IDLE}.
-     */
+    /** Returns whether a name is a key or a misspelling of one, and does not merely extend one. */
+    static boolean isSpellingOfAny(String name) {
+        return Stream.of(values()).anyMatch(key -> key.isSpelledAs(name) && !key.isFollowedByAWordIn(name));
+    }
+
+    /** Returns whether a name begins with the same word as a key, as {@code ZAB_BACKUP_PATH} and {@code ZAB_JOIN} do. */
+    static boolean isInAnyGroup(String name) {
+        return groupOf(name).findAny().isPresent();
+    }
+
+    private static Stream<Key> groupOf(String name) {
+        String word = firstWord(name);
+        return Stream.of(values()).filter(key -> firstWord(key.property).equals(word));
+    }
+
+    private static String firstWord(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceFirst("(?s)^zab[._]([^._-]*).*", "$1");
+    }
+
     private boolean isNear(String name) {
-        String typed = withoutSeparators(name);
-        String rest = typed.substring("zab".length());
-        boolean extended = property.matches("zab\\.\\w+")
-                ? name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".").startsWith(property + ".")
-                : typed.startsWith(letters);
-        return extended
-                || typos(name) <= Math.min(3, (rest.length() + 1) / 5)
+        return isExtendedBy(name) || isSpelledAs(name);
+    }
+
+    /** After a key of one word, the addition must be a new word, unlike in {@code ZAB_IDLE}. */
+    private boolean isExtendedBy(String name) {
+        return property.matches("zab\\.\\w+")
+                ? isFollowedByAWordIn(name)
+                : withoutSeparators(name).startsWith(letters);
+    }
+
+    private boolean isFollowedByAWordIn(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".").startsWith(property.replace('-', '.') + ".");
+    }
+
+    /** Matches one typing error in five letters, and the flag if that only omits the group, as {@code ZAB_LEASE} does. */
+    private boolean isSpelledAs(String name) {
+        String rest = withoutSeparators(name).substring("zab".length());
+        return typos(name) <= Math.min(3, (rest.length() + 1) / 5)
                 || (!flag.isEmpty()
                         && withoutSeparators(flag).equals(rest)
                         && property.endsWith(flag.replace("--", ".")));

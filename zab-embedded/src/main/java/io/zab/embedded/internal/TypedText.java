@@ -6,6 +6,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,19 +20,18 @@ public final class TypedText {
     private static final String BLANK = "[\\p{IsWhite_Space}\\p{Cf}]";
     private static final String COMMENT = BLANK + "(#|;|!|//)";
 
-    private record Mistake(Pattern pattern, String advice) {
+    private record Mistake(Predicate<String> test, String advice) {
         Mistake(String pattern, String advice) {
-            this(Pattern.compile(pattern), advice);
+            this(Pattern.compile(pattern).asPredicate(), advice);
         }
     }
 
-    /** The start of a line of settings, with its key in any usual style, or of a comment. It ends with the path's part. */
-    private static final Pattern NEXT_LINE = Pattern.compile(
-            "(\\p{Alpha}\\.[\\w\\[\\]-]+\\s*=|[a-z][A-Z]\\w*\\s*=|[A-Z]_[A-Z_]+=|zab\\.[\\w.-]+\\s*:|\\S#\\s)[^/\\\\]*");
+    /** The start of a line of settings, if the group is a key. */
+    private static final Pattern NEXT_LINE = Pattern.compile("(?i)(?=(zab[._][\\w.\\[\\]-]+)\\s*[=:])");
 
     private static final List<Mistake> PATH_MISTAKES = List.of(
             new Mistake(
-                    NEXT_LINE,
+                    path -> NEXT_LINE.matcher(path).results().anyMatch(line -> isKey(line.group(1))),
                     "If its line ends in a backslash, remove that, because it joins the next line to the path"),
             new Mistake(
                     "\\$[{(A-Za-z_]|%[A-Za-z_]\\w*%|\\{\\{|<.*>",
@@ -98,9 +98,8 @@ public final class TypedText {
         return PropertyException.naming(name, () -> Path.of(meant));
     }
 
-    /** Returns whether a path seems to include the next line of its file, and no existing folder has that name. */
-    public static boolean swallowsLine(String path) {
-        return NEXT_LINE.matcher(path).results().anyMatch(line -> !new File(path.substring(0, line.end())).exists());
+    private static boolean isKey(String name) {
+        return Key.isNearAny(name.replaceAll("\\[.*]", ""));
     }
 
     private static boolean holdsData(File path) {
@@ -122,7 +121,7 @@ public final class TypedText {
 
     private static @Nullable String advice(String path) {
         return PATH_MISTAKES.stream()
-                .filter(mistake -> mistake.pattern.matcher(path).find())
+                .filter(mistake -> mistake.test.test(path))
                 .map(Mistake::advice)
                 .findFirst()
                 .orElse(null);

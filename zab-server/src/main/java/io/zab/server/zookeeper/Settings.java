@@ -1,6 +1,5 @@
 package io.zab.server.zookeeper;
 
-import io.zab.embedded.internal.TypedText;
 import io.zab.embedded.internal.Typos;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.Terminal;
@@ -41,6 +40,13 @@ public final class Settings {
     /** The keys that ZooKeeper takes only from the file. Applications use such properties to configure their clients. */
     private static final Pattern FILE_ONLY = Pattern.compile(
             "server\\.\\d+|data(Log)?Dir|dynamicConfigFile|peerType|portUnification|(secureC|c)lientPort(Address)?|tickTime|(sync|init)Limit|m(in|ax)SessionTimeout");
+
+    /** A usual key of a zoo.cfg, and what follows it up to the end of a path's part. */
+    private static final Pattern NEXT_LINE = Pattern.compile("(" + FILE_ONLY.pattern()
+            + "|(4lw|admin|audit|authProvider|autopurge|enforce\\.auth|kerberos|metricsProvider|quorum|ssl)\\.[\\w.]+"
+            + "|(standalone|reconfig)Enabled|max(Client)?Cnxns|sslQuorum|quorumListenOnAllIPs|serverCnxnFactory"
+            + "|sessionRequireClientSASLAuth|requireClientAuthScheme|snapCount|preAllocSize|jute\\.maxbuffer"
+            + ")\\s*=[^/\\\\]*");
 
     private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*", Pattern.DOTALL);
     private static final Pattern QUOTED = Pattern.compile("[\"'\u2018\u201C](.*)[\"'\u2019\u201D]");
@@ -95,12 +101,17 @@ public final class Settings {
                     .toList();
         }
 
+        /** Returns whether a path includes the next line of its file, and no existing folder has that name. */
+        private static boolean swallowsLine(String path) {
+            return NEXT_LINE.matcher(path).results().anyMatch(line -> !exists(path.substring(0, line.end())));
+        }
+
         /** Returns the path without a comment and quotes. */
         Path plainPath() {
             try {
                 if (value().isEmpty()) {
                     throw invalid("specify a path");
-                } else if (TypedText.swallowsLine(value())) {
+                } else if (swallowsLine(value())) {
                     throw invalid("if its line ends in a backslash, remove that, because it joins the next line to the"
                             + " path. If the name is intended, create it first");
                 } else if (value().matches("~.*|.*(\\$[{A-Za-z]|\\{\\{|%\\w+%).*") && !exists(value())) {

@@ -478,17 +478,31 @@ class ZooConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"clientPort=2181", "server.1=a:2888:3888", "autopurge.purgeInterval=1", "# The ports"})
+    @ValueSource(
+            strings = {
+                "clientPort=2181",
+                "server.1=a:2888:3888",
+                "autopurge.purgeInterval=1",
+                "maxClientCnxns=1",
+                "4lw.commands.whitelist=*",
+                "sslQuorum=true"
+            })
     void pathThatSwallowsTheNextLineIsRefused(String next) {
         assertRefused(PORT, "dataDir=" + dataDir() + "/data\\", next)
                 .hasMessageContainingAll("dataDir is", "ends in a backslash");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"C# projects/data", "runs/replicaId=2", "topology.zone=a"})
+    void newFolderThatOnlyResemblesALineIsAccepted(String name) throws IOException {
+        assertThat(read(PORT, "dataDir=" + dataDir() + "/" + name).dataDir).isEqualTo(directory.resolve(name));
+    }
+
     @Test
     void existingParentThatIsNamedLikeASettingIsAccepted() throws IOException {
-        Path parent = Files.createDirectory(directory.resolve("appName=zk"));
+        Path parent = Files.createDirectory(directory.resolve("clientPort=1"));
 
-        assertThat(read(PORT, "dataDir=" + dataDir() + "/appName=zk/data").dataDir)
+        assertThat(read(PORT, "dataDir=" + dataDir() + "/clientPort=1/data").dataDir)
                 .isEqualTo(parent.resolve("data"));
     }
 
