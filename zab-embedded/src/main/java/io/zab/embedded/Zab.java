@@ -210,13 +210,14 @@ public final class Zab implements Recipes, AutoCloseable {
      *   <li><b>A trailing comment.</b> Dropped, but refused in a path or in {@code zab.peers}. A SASL password keeps
      *       quotes and comments, with a warning.
      *   <li><b>A path with {@code ~}, a variable, a comment, an unmatched quote, or a final backslash that joins the
-     *       next line.</b> Refused. If the literal path already holds data, it stays in use, with a warning.
+     *       next setting.</b> Refused. If the literal path already holds data, it stays in use, with a warning.
      *   <li><b>A key with two values.</b> Refused.
      *   <li><b>A key that only Spring Boot or the server can honour, such as {@code zab.zookeeper.*}.</b> {@code Zab}
      *       refuses it.
      *   <li><b>A placeholder.</b> {@code Zab} does not expand it.
      *   <li><b>A variable that is nearly a key, such as {@code ZAB_CLUSTR}, {@code ZAB_BACKUP_DIRECTORY} or
-     *       {@code ZAB_LEASE}.</b> Refused. {@code Zab} and Spring Boot log and ignore other unknown variables, such as
+     *       {@code ZAB_LEASE}.</b> Refused, but Spring Boot only warns of one that extends a key. {@code Zab} and Spring Boot
+     *       log and ignore other unknown variables, such as
      *       {@code ZAB_LOG_LEVEL}; the server refuses them.
      *   <li><b>A key file or bundle beside {@code zab.tls.enabled=false}.</b> Ignored, with a warning. The links are
      *       plaintext.

@@ -38,7 +38,7 @@ const failure = row =>
 const instance = row => [name(row.application || `node ${row.node}`), ...row.host ? [' on ', name(row.host)] : []];
 
 const rejections = row => row.rejections.length === 0 ? [] : [badge('rejected', 'BAD'),
-  ...row.rejections.map(each => small(...instance(each), ' keeps its last good value: ', name(each.error)))];
+  ...row.rejections.map(each => small(...instance(each), ' keeps its last good value or its default: ', name(each.error)))];
 
 function badge(text, tone) {
   const created = element('span', 'badge', text);
