@@ -4,8 +4,8 @@ import io.zab.Codec;
 import io.zab.codec.RecordCodec.Dialect;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The codecs of the keys, or of the values, of one component of a replicated record. Thread-safe. */
 final class ComponentCodec {
@@ -19,8 +19,8 @@ final class ComponentCodec {
     private final Codec<Object> readOnly;
     private final Codec<Object> modifiable;
 
-    /** The codecs that few programs need. */
-    private final Map<Variant, Codec<Object>> variants = new ConcurrentHashMap<>();
+    /** The codecs that few programs need. It is replaced without a lock, so a race only derives one again. */
+    private volatile Map<Variant, Codec<Object>> variants = Map.of();
 
     /** Set once a constructor has refused unmodifiable collections, so that later reads cost no exception. */
     private volatile boolean readsLeniently;
@@ -65,7 +65,15 @@ final class ComponentCodec {
     }
 
     Codec<Object> variant(Dialect dialect, int readerVersion) {
-        return variants.computeIfAbsent(new Variant(dialect, readerVersion), _ -> derive(dialect, readerVersion));
+        Variant variant = new Variant(dialect, readerVersion);
+        Codec<Object> codec = variants.get(variant);
+        if (codec == null) {
+            codec = derive(dialect, readerVersion);
+            Map<Variant, Codec<Object>> more = new HashMap<>(variants);
+            more.put(variant, codec);
+            variants = more;
+        }
+        return codec;
     }
 
     byte[] encode(Codec<Object> codec, Object value, int bytesMax) {
