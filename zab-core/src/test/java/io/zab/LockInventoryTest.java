@@ -47,7 +47,7 @@ class LockInventoryTest {
                     core/FailureChecks core/FileDisk core/FileRemover core/HeldAnswers core/Housekeeping core/LowDiskLimit
                     core/MessageInputs core/MountEvents core/NoteLinks core/PayloadLimitWatch core/Permits core/PostponedDeletions
                     core/ReplicaChecks core/ReplicaControl core/RoundRunner core/Snapshots core/SpaceReclaimer core/StageExecutor
-                    core/StateTransfer core/ViewPipe core/InMemoryDisk
+                    core/MountLayouts core/StateTransfer core/ViewPipe core/InMemoryDisk
                     recipes/Candidates recipes/HeapMonitor recipes/RecipeMount recipes/RecipeNode recipes/ServerLink
                     sqlite/PageFlusher sqlite/SteppedCopy
                     transport-netty/AddressBook transport-netty/EndpointTls transport-netty/FramePort transport-netty/HandshakeWorker
