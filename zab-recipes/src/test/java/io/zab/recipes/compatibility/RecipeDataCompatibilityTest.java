@@ -257,7 +257,8 @@ class RecipeDataCompatibilityTest {
         }
         FencedLock lock = cluster.get(1).lock(Version8Fixture.LINGERING);
         assertThat(lock.tryAcquire(Duration.ZERO).join()).isEmpty();
-        assertThat(lock.forceRelease(lock.holders().join().getFirst().token()).join())
+        assertThat(lock.forceReleaseNow(lock.holders().join().getFirst().token())
+                        .join())
                 .isTrue();
         assertThat(lock.tryAcquire(DEADLINE).join()).isPresent();
     }
