@@ -47,9 +47,9 @@ class LockInventoryTest {
                     core/FailureChecks core/FileDisk core/FileRemover core/HeldAnswers core/Housekeeping core/LowDiskLimit
                     core/MessageInputs core/MountEvents core/NoteLinks core/PayloadLimitWatch core/Permits core/PostponedDeletions
                     core/ReplicaChecks core/ReplicaControl core/RoundRunner core/Snapshots core/SpaceReclaimer core/StageExecutor
-                    core/MountLayouts core/StateTransfer core/ViewPipe core/InMemoryDisk
+                    core/MountLayouts core/StateTransfer core/StatusBoard core/ViewPipe core/InMemoryDisk
                     recipes/Candidates recipes/HeapMonitor recipes/RecipeMount recipes/RecipeNode recipes/ServerLink
-                    sqlite/PageFlusher sqlite/SteppedCopy
+                    sqlite/OpenFiles sqlite/PageFlusher sqlite/SteppedCopy
                     transport-netty/AddressBook transport-netty/EndpointTls transport-netty/FramePort transport-netty/HandshakeWorker
                     transport-netty/Handshakes transport-netty/NameLookup transport-netty/NettyEndpoint
                     zookeeper/CertificateWatch zookeeper/NodeHost zookeeper/OpenSnapshots zookeeper/Ports
@@ -76,7 +76,7 @@ class LockInventoryTest {
                     core/StreamedValue spring-boot-starter/JsonCodec zookeeper/MalformedException
                     """),
             new Safe("zab's threads take it only at a node's start or end, or it serves a tool without a node", """
-                    core/DirectoryLock core/NodeDatabase core/OnlineBackups core/Salvage core/ScratchDisk core/TemporaryFolder
+                    core/Deadlines core/DirectoryLock core/NodeDatabase core/ReleaseJar core/OnlineBackups core/Salvage core/ScratchDisk core/TemporaryFolder
                     transport-netty/EventLoops transport-netty/NettyTransport transport-netty/PortBinder transport-netty/SharedPort
                     transport-netty/SharedPorts
                     """),

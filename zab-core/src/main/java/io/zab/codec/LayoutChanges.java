@@ -167,9 +167,8 @@ final class LayoutChanges {
             misread(change);
             return;
         }
-        all.add(
-                change); // The replay of a command detects an addition that it lacks, and a rollback removes one
-                         // legally.
+        all.add(change); // The replay of a command detects an addition that it lacks, and a rollback removes one
+        // legally.
         if (ofMaps) {
             abandoned.add(change);
         }

@@ -2,13 +2,13 @@ package io.zab.sqlite;
 
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens read-only connections. It holds a few spare ones from the start, so that queries and backups still find all rows after another
- * program has deleted or replaced the files. Thread-safe.
+ * program has deleted or replaced the files. Thread-safe. It takes no lock, because the apply thread and virtual threads both use it.
  *
  * <p>Invariant: each connection that it returns reads the files that the writer has open.
  */
@@ -17,9 +17,8 @@ final class Connector implements AutoCloseable {
     private final Database.Setup functions;
     private final int sparesMax;
 
-    // Guarded by this.
-    private final Deque<Database> spares = new ArrayDeque<>();
-    private boolean closed;
+    private final Queue<Database> spares = new ConcurrentLinkedQueue<>();
+    private volatile boolean closed;
 
     Connector(OpenFiles files, Database.Setup functions, int sparesMax) {
         this.files = files;
@@ -27,7 +26,7 @@ final class Connector implements AutoCloseable {
         this.sparesMax = sparesMax;
     }
 
-    synchronized void openSpares() throws SQLException {
+    void openSpares() throws SQLException {
         while (spares.size() < sparesMax) {
             spares.add(connect());
         }
@@ -50,7 +49,7 @@ final class Connector implements AutoCloseable {
     Database tryOpen() throws SQLException {
         Database db = files.areInPlace() ? connectInPlace() : null;
         if (db == null) {
-            db = takeSpare();
+            db = spares.poll();
         }
         return db == null || db.setup().equals(functions) ? db : db.with(functions);
     }
@@ -69,10 +68,6 @@ final class Connector implements AutoCloseable {
             }
         }
         return null;
-    }
-
-    private synchronized @Nullable Database takeSpare() {
-        return spares.poll();
     }
 
     SQLException exhausted() {
@@ -97,20 +92,26 @@ final class Connector implements AutoCloseable {
     }
 
     /** Closes a connection, or keeps it in the place of a spare one that was taken. */
-    synchronized void release(Database db) throws SQLException {
-        if (closed || spares.size() == sparesMax) {
+    void release(Database db) throws SQLException {
+        if (closed || spares.size() >= sparesMax) {
             db.connection.close();
-        } else {
-            spares.add(db);
+            return;
+        }
+        try {
             db.reset();
+        } finally {
+            spares.add(db);
+        }
+        if (closed) {
+            close(); // The close may have missed it.
         }
     }
 
     @Override
-    public synchronized void close() throws SQLException {
+    public void close() throws SQLException {
         closed = true;
-        while (!spares.isEmpty()) {
-            spares.remove().connection.close();
+        for (Database spare = spares.poll(); spare != null; spare = spares.poll()) {
+            spare.connection.close();
         }
     }
 }

@@ -89,7 +89,7 @@ final class Waiters<S> {
     private final List<Waiter> confirmed = new ArrayList<>();
 
     /** The failure of the latest barrier, or null. */
-    private CompletableFuture<@Nullable Throwable> barrier = CompletableFuture.completedFuture(null);
+    private CompletableFuture<@Nullable Throwable> barrier = ZabFuture.<@Nullable Throwable>completed(null);
 
     /** The state on which every indexed condition is false. */
     private RecordState tested = RecordState.EMPTY;
