@@ -51,7 +51,7 @@ class AdmissionTest {
                         put(1, 50),
                         shop -> shop.orders().remove(2),
                         shop -> shop.orders().put(77, shop.orders().remove(3)),
-                        shop -> shop.orders().size(),
+                        shop -> assertThat(shop.orders()).hasSize(9),
                         shop -> {
                             shop.orders().clear();
                             shop.orders().put(0, new byte[500]);
