@@ -39,7 +39,7 @@ class EndedCallsTest {
 
             assertThat(reads)
                     .allSatisfy(read -> assertThat(
-                                    failureOf(shop.update(_ -> read.get()).join()))
+                                    shop.update(_ -> failureOf(read.get())).join())
                             .isInstanceOf(NotAppliedException.class)
                             .hasMessageContaining("Use the function's argument"));
         }
