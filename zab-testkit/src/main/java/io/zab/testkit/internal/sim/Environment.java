@@ -100,6 +100,11 @@ public interface Environment {
     /** Returns the number of transactions between snapshots. */
     int snapshotEvery();
 
+    /** Whether snapshots count as those of a state that has shrunk, which replace the log for a peer that is behind them. */
+    default boolean shrinksState() {
+        return false;
+    }
+
     /** The remaining time for which the process's apply thread is stalled. The peer takes it for a transaction's duration. */
     default long applyStallNanos(SimProcess process) {
         return 0;

@@ -405,7 +405,13 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
             endView();
             Zxid zxid = header.zxid();
             environment.note(process.id(), "wrote snapshot", zxid, zxid.value());
-            process.input(quorumPeers -> quorumPeers.peer().snapshotWritten(zxid));
+            boolean shrunk = environment.shrinksState() && mounts == null;
+            process.input(quorumPeers -> {
+                if (shrunk) {
+                    quorumPeers.peer().stateShrunk(zxid);
+                }
+                quorumPeers.peer().snapshotWritten(zxid);
+            });
         });
     }
 

@@ -493,6 +493,11 @@ public final class SimCluster implements Environment {
         return options.snapshotEvery;
     }
 
+    @Override
+    public boolean shrinksState() {
+        return Randoms.of(options.seed, "shrinking").nextInt(8) == 0;
+    }
+
     // ---- Results
 
     /** Returns the number of events executed. */
