@@ -25,20 +25,25 @@ final class LastCommit {
     }
 
     /**
-     * Checks a connection that has no older view. The check passes if a commit overlaps it.
+     * Returns whether a connection sees the last commit, or a commit overlaps this check.
      *
      * @param beginsRead whether to begin a read transaction first
      */
     @SuppressWarnings("ReferenceEquality")
-    void requireIn(Database db, boolean beginsRead) throws SQLException {
+    boolean isIn(Database db, boolean beginsRead) throws SQLException {
         Stored expected = stored;
         if (beginsRead) {
             db.beginRead();
         }
-        if (expected != null
-                && !Long.valueOf(1)
+        return expected == null
+                || Long.valueOf(1)
                         .equals(db.calculate("SELECT bookmark IS ? FROM zab_state", (Object) expected.bookmark))
-                && stored == expected) {
+                || stored != expected;
+    }
+
+    /** Like {@link #isIn}, for a connection that can have no older view. It stops the node and throws instead of returning false. */
+    void requireIn(Database db, boolean beginsRead) throws SQLException {
+        if (!isIn(db, beginsRead)) {
             var overwritten = new SQLException(
                     "Another program has overwritten the database's files, which now lack the last commit");
             onOverwritten.accept(overwritten);

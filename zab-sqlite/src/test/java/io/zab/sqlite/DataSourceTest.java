@@ -100,6 +100,23 @@ class DataSourceTest {
     }
 
     @Test
+    void resultSetThatEndsAtItsRowLimitKeepsNoOldView() throws SQLException {
+        insert(2);
+        insert(2);
+        try (Connection db = source(false).getConnection();
+                var page = db.prepareStatement("SELECT * FROM t")) {
+            page.setMaxRows(1);
+            var rows = page.executeQuery();
+            assertThat(List.of(rows.next(), rows.next())).containsExactly(true, false);
+            insert(2);
+
+            assertThat(execute(db, COUNT)).isEqualTo("3");
+            assertThat(rows.next()).isFalse();
+            assertThat(page.executeQuery().next()).isTrue();
+        }
+    }
+
+    @Test
     void keptConnectionSeesOneCommitOnlyDuringATransaction() throws SQLException {
         try (Connection db = source(false).getConnection()) {
             var kept = db.prepareStatement(COUNT);
