@@ -249,18 +249,6 @@ class JsonShapesTest {
         }
     }
 
-    public static final class TwoConstructors {
-        public String name;
-        public long cents;
-
-        public TwoConstructors() {}
-
-        public TwoConstructors(String name, long euros) {
-            this.name = "Dr " + name;
-            this.cents = 100 * euros;
-        }
-    }
-
     static final class Open {
         private final Map<String, Object> rest = new HashMap<>();
 
@@ -317,7 +305,6 @@ class JsonShapesTest {
                             value.code = "d";
                             value.tlsEnabled = true;
                         }),
-                        new TwoConstructors("a", 3),
                         with(new Open(), value -> value.set("someKey", List.of(1))))
                 .flatMap(value -> MAPPERS.stream()
                         .map(mappers -> Arguments.argumentSet(

@@ -1,11 +1,7 @@
 package io.zab.spring.internal.json;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import java.io.Serial;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,14 +20,13 @@ import tools.jackson.databind.PropertyNamingStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
-import tools.jackson.databind.introspect.AnnotatedConstructor;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
-/** Restores the conventions of Jackson 2 for classes without annotations, where those of Jackson 3 lose a value. */
+/** Restores the property names of Jackson 2 for classes without annotations, where those of Jackson 3 lose a value. */
 final class BeanConventions extends NopAnnotationIntrospector {
     @Serial
     private static final long serialVersionUID = 1;
@@ -51,7 +46,8 @@ final class BeanConventions extends NopAnnotationIntrospector {
         if (base.isEmpty()) {
             return null;
         } else if (!Character.isUpperCase(base.charAt(0))) {
-            return hasField(type, base) ? base : null;
+            // JavaBeans keeps the first letter only before a capital, so issued() and setup() are no accessors.
+            return base.length() > 1 && Character.isUpperCase(base.charAt(1)) && hasField(type, base) ? base : null;
         }
         if (!(config instanceof DeserializationConfig)
                 || !CAPITALS.matcher(base).matches()
@@ -117,37 +113,6 @@ final class BeanConventions extends NopAnnotationIntrospector {
                     case AnnotatedParameter parameter -> strategy.nameForConstructorParameter(config, parameter, name);
                     default -> name;
                 };
-    }
-
-    /**
-     * Jackson 3 prefers a constructor with parameters, which may change them. This keeps a class that can be filled
-     * after its public default constructor from being created that way.
-     */
-    @Override
-    public JsonCreator.@Nullable Mode findCreatorAnnotation(MapperConfig<?> config, Annotated annotated) {
-        if (!(annotated instanceof AnnotatedConstructor candidate) || candidate.getParameterCount() < 2) {
-            return null;
-        }
-        Constructor<?> constructor = candidate.getAnnotated();
-        Class<?> type = constructor.getDeclaringClass();
-        boolean unneeded = !type.isRecord()
-                && ClassUtils.hasConstructor(type)
-                && Stream.of(constructor.getParameters())
-                        .allMatch(each -> each.isNamePresent()
-                                && each.getAnnotations().length == 0
-                                && isSettableOrUnwritten(type, each.getName()));
-        return unneeded ? JsonCreator.Mode.DISABLED : null;
-    }
-
-    private static boolean isSettableOrUnwritten(Class<?> type, String name) {
-        Field field = ReflectionUtils.findField(type, name);
-        if (field != null && Modifier.isPublic(field.getModifiers())) {
-            return !Modifier.isFinal(field.getModifiers());
-        }
-        return hasMethod(type, "set" + StringUtils.capitalize(name))
-                || (field == null
-                        && Stream.of(type.getMethods())
-                                .noneMatch(each -> baseName(each).equalsIgnoreCase(name)));
     }
 
     /** Returns what follows the prefix of a getter or setter, or an empty string for any other method. */

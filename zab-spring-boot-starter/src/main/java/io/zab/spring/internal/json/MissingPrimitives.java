@@ -3,6 +3,7 @@ package io.zab.spring.internal.json;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
@@ -10,6 +11,7 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.Annotated;
@@ -30,8 +32,29 @@ final class MissingPrimitives {
         JsonMapper.Builder copy = mapper.rebuild();
         return copy.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .annotationIntrospector(new NoUnknownProperties(copy.annotationIntrospector()))
+                .addHandler(new ComputedProperties())
                 .addModule(new SimpleModule(MissingPrimitives.class.getName()).setDeserializerModifier(new Modifier()))
                 .build();
+    }
+
+    /** Skips a property that has only a getter: the class writes it, so it is no misspelling. */
+    private static final class ComputedProperties extends DeserializationProblemHandler {
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context,
+                JsonParser json,
+                ValueDeserializer<?> deserializer,
+                Object bean,
+                String name) {
+            Class<?> type = bean instanceof Class<?> raw ? raw : bean.getClass();
+            boolean computed = context.introspectBeanDescription(context.constructType(type)).findProperties().stream()
+                    .anyMatch(property ->
+                            property.hasGetter() && property.getName().equals(name));
+            if (computed) {
+                json.skipChildren();
+            }
+            return computed;
+        }
     }
 
     private static final class NoUnknownProperties extends AnnotationIntrospectorPair {

@@ -9,9 +9,11 @@ import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.SetterlessProperty;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
@@ -35,7 +37,9 @@ record StoredForms(JsonMapper mapper, Supplier<JsonMapper> completing) {
     }
 
     private static StoredForms copy(JsonMapper application) {
-        Properties properties = new Properties(application.isEnabled(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS));
+        Properties properties = new Properties(
+                application.isEnabled(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS),
+                application.isEnabled(MapperFeature.USE_GETTERS_AS_SETTERS));
         JsonMapper.Builder copy = application.rebuild();
         JsonMapper mapper = copy.enable(
                         MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS, MapperFeature.USE_GETTERS_AS_SETTERS)
@@ -54,9 +58,11 @@ record StoredForms(JsonMapper mapper, Supplier<JsonMapper> completing) {
         private static final long serialVersionUID = 1;
 
         private final boolean applicationReadsFinalFields;
+        private final boolean applicationFillsGetters;
 
-        Properties(boolean applicationReadsFinalFields) {
+        Properties(boolean applicationReadsFinalFields, boolean applicationFillsGetters) {
             this.applicationReadsFinalFields = applicationReadsFinalFields;
+            this.applicationFillsGetters = applicationFillsGetters;
         }
 
         @Override
@@ -66,11 +72,12 @@ record StoredForms(JsonMapper mapper, Supplier<JsonMapper> completing) {
                 SettableBeanProperty property = builder.findProperty(definition.getFullName());
                 if (property instanceof SetterlessProperty
                         && definition.getMetadata().getMergeInfo() == null) {
-                    if (bean.isRecordType()) {
+                    GetterProperty getter = GetterProperty.of(
+                            property, bean.get(), builder.getValueInstantiator(), applicationFillsGetters);
+                    if (getter == null) {
                         builder.removeProperty(definition.getFullName());
-                        property = null;
                     } else {
-                        builder.addOrReplaceProperty(GetterProperty.of(property, bean.get()), true);
+                        builder.addOrReplaceProperty(getter, true);
                     }
                 } else if (property != null
                         && property.getMember() instanceof AnnotatedField field
@@ -79,12 +86,25 @@ record StoredForms(JsonMapper mapper, Supplier<JsonMapper> completing) {
                         && !definition.isExplicitlyIncluded()) {
                     builder.addOrReplaceProperty(new FinalProperty(property), true);
                 }
-                if (property == null && definition.hasGetter() && builder.getAnySetter() == null) {
-                    // A computed property is not an unknown one.
-                    builder.addIgnorable(definition.getName());
-                }
             }
             return builder;
+        }
+
+        @Override
+        public ValueDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
+            ValueDeserializer<?> inner = deserializer;
+            while (inner.getDelegatee() != null) {
+                inner = inner.getDelegatee();
+            }
+            if (inner instanceof BeanDeserializerBase properties) {
+                for (var each = properties.properties(); each.hasNext(); ) {
+                    if (each.next() instanceof GetterProperty) {
+                        return new GetterFills(deserializer);
+                    }
+                }
+            }
+            return deserializer;
         }
     }
 }
