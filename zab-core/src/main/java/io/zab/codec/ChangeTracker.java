@@ -1,5 +1,6 @@
 package io.zab.codec;
 
+import java.io.ObjectStreamException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -19,6 +20,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Invariant:</b> a method counts as a change unless it is listed here, so one that a later JDK adds cannot hide a change.
  */
 final class ChangeTracker {
+    /** Makes Java serialization write the plain collection in place of its proxy. */
+    public interface Replaceable {
+        Object writeReplace() throws ObjectStreamException;
+    }
+
     private static final Set<String> READS = Set.of(("size isEmpty contains containsAll containsKey containsValue get"
                     + " getOrDefault getFirst getLast indexOf lastIndexOf toArray forEach stream parallelStream spliterator"
                     + " comparator first last lower floor ceiling higher firstKey lastKey lowerKey floorKey ceilingKey"
@@ -57,8 +64,7 @@ final class ChangeTracker {
     private static final ClassValue<Class<?>[]> IMPLEMENTED = new ClassValue<>() {
         @Override
         protected Class<?>[] computeValue(Class<?> type) {
-            return INTERFACES.stream()
-                    .filter(each -> each.isAssignableFrom(type))
+            return Stream.concat(INTERFACES.stream().filter(each -> each.isAssignableFrom(type)), Stream.of(Replaceable.class))
                     .toArray(Class<?>[]::new);
         }
     };
@@ -76,6 +82,10 @@ final class ChangeTracker {
     /** Returns the collection without its tracker, if it has one. */
     static Object unwrap(Object collection) {
         return handlerOf(collection) instanceof Handler handler ? handler.target : collection;
+    }
+
+    static boolean isTracked(Object collection) {
+        return handlerOf(collection) instanceof Handler;
     }
 
     /** Returns false if the collection has no tracker. */
@@ -117,7 +127,9 @@ final class ChangeTracker {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             String name = method.getName();
-            if (name.equals("iterator")) {
+            if (method.getDeclaringClass() == Replaceable.class) {
+                return target;
+            } else if (name.equals("iterator")) {
                 return new Elements<>(((Iterable<?>) target).iterator(), false);
             } else if (name.equals("entrySet")) {
                 return new Entries<>(((Map<?, ?>) target).entrySet());

@@ -19,8 +19,10 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The codec of one record type: its original components in declaration order. The added ones go to {@link Additions}.
@@ -42,8 +44,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     // Only the JDK's methods are looked up by name, because a shrinker may rename or remove zab's own.
     private static final MethodHandle ACCEPT = find(BiConsumer.class, "accept", WRITER.erase());
     private static final MethodHandle APPLY = find(Function.class, "apply", READER.erase());
-    private static final MethodHandle IS_INSTANCE =
-            find(Class.class, "isInstance", methodType(boolean.class, Object.class));
+    private static final MethodHandle CHOOSE = find(BiFunction.class, "apply", genericMethodType(2));
 
     /**
      * @param where the record's class name and the component's name
@@ -58,12 +59,12 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
                     where, MethodHandles.lookup().unreflect(accessor).asType(genericMethodType(1)), codec, versioned);
         }
 
-        /** Returns a component that takes its value from the field, unless that is null. */
-        Component preferring(Field accessible) throws IllegalAccessException {
+        /** Returns a component that takes its value from the field if that is sorted, and equals the accessor's result. */
+        Component preferringSorted(Field accessible, ValueShape shape) throws IllegalAccessException {
             MethodHandle field =
                     MethodHandles.lookup().unreflectGetter(accessible).asType(getter.type());
-            MethodHandle isSet = MethodHandles.filterReturnValue(field, IS_INSTANCE.bindTo(Object.class));
-            return new Component(where, MethodHandles.guardWithTest(isSet, field, getter), codec, versioned);
+            MethodHandle fromTwo = MethodHandles.filterArguments(CHOOSE.bindTo(new SortedField(shape)), 0, getter, field);
+            return new Component(where, MethodHandles.permuteArguments(fromTwo, getter.type(), 0, 0), codec, versioned);
         }
 
         boolean isAdded() {
@@ -101,6 +102,17 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
             } catch (IOException e) {
                 throw undeclared(e);
             }
+        }
+    }
+
+    /** Chooses between an accessor's result and its field. */
+    private record SortedField(ValueShape shape) implements BiFunction<@Nullable Object, @Nullable Object, @Nullable Object> {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public @Nullable Object apply(@Nullable Object result, @Nullable Object field) {
+            return result != field && result != null && field != null && shape.hasSortedPart(field) && result.equals(field)
+                    ? field
+                    : result;
         }
     }
 

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * collections refers to it. So a key has one value that can change, and the garbage collector decides only how often it is decoded.
  */
 public final class Loans<K> {
-    /** The heap for the values that one run cannot merely borrow. A state may take a third, and its snapshot up to as much. */
-    public static final long KEPT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
-
     /** A decoded value that has not changed yet. */
     public final class Loan {
         private final K key;
@@ -55,7 +52,7 @@ public final class Loans<K> {
 
         /** Estimates the heap that the value takes. */
         public long heapBytes() {
-            return stored.length + codec.shape().heapBytes(value);
+            return codec.shape().heapBytes(value, stored.length);
         }
     }
 

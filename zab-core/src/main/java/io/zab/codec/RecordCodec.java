@@ -259,11 +259,10 @@ final class RecordCodec {
             previous = since;
             Component derived = Component.of(where, accessor, codec, versionMarks > marksBefore);
             // An accessor's copy or read-only view would hide that a set or map is sorted.
-            boolean hasOrder = dialect.isValue()
-                    && ValueShape.of(component.getGenericType()).contains(Set.class, Map.class);
+            ValueShape shape = dialect.isValue() ? ValueShape.of(component.getGenericType()) : null;
             components.add(
-                    hasOrder && ValueShape.fieldOf(component) instanceof Field field
-                            ? derived.preferring(field)
+                    shape != null && shape.contains(Set.class, Map.class) && ValueShape.fieldOf(component) instanceof Field field
+                            ? derived.preferringSorted(field, shape)
                             : derived);
         }
         return components;

@@ -10,6 +10,9 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.ConcurrentModificationException;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +21,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the parts of a replicated record's value that can change in place: its lists, sets, maps and byte arrays. Immutable. */
 public final class ValueShape {
-    /** Typical sizes on a heap with compressed pointers. A leaf is a string, a box or a time, without its stored bytes. */
-    private static final int LEAF_BYTES = 40;
-
+    // Typical sizes on a heap with compressed pointers.
     private static final int OBJECT_BYTES = 16;
+    private static final int LEAF_BYTES = 24;
     private static final int POINTER_BYTES = 4;
-    private static final int COLLECTION_BYTES = 120;
+    private static final int LIST_BYTES = 40;
+    private static final int TABLE_BYTES = 80;
     private static final int NODE_BYTES = 48;
+    private static final int TRACKER_BYTES = 64;
+
+    /** The wrappers of {@code Collections} may be synchronized, or hide a concurrent collection. */
+    private static final List<String> THREAD_SAFE_CLASSES =
+            List.of("java.util.concurrent.", "java.util.Collections$", "java.util.Vector", "java.util.Hashtable");
+
+    private static final ClassValue<Boolean> THREAD_SAFE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return THREAD_SAFE_CLASSES.stream().anyMatch(type.getName()::startsWith)
+                    || (type.getSuperclass() instanceof Class<?> parent && get(parent));
+        }
+    };
 
     private static final List<String> UNMODIFIABLE_CLASSES = List.of(
             "java.util.ImmutableCollections$",
@@ -73,8 +89,8 @@ public final class ValueShape {
 
     private final boolean mutable;
 
-    /** The heap that a value takes without the elements of its collections. */
-    private final long fixedBytes;
+    /** Whether it is or contains a record with a field that is not accessible. */
+    private final boolean opaque;
 
     private ValueShape(Type type, @Nullable Field field) {
         this.type = type;
@@ -86,14 +102,7 @@ public final class ValueShape {
                 || kind == Kind.COLLECTION
                 || kind == Kind.MAP
                 || Arrays.stream(children).anyMatch(ValueShape::isMutable);
-        this.fixedBytes = POINTER_BYTES
-                + switch (kind) {
-                    case LEAF -> raw.isPrimitive() || raw.isEnum() ? 0 : LEAF_BYTES;
-                    case BYTES -> OBJECT_BYTES;
-                    case COLLECTION, MAP -> COLLECTION_BYTES;
-                    case OPTIONAL, RECORD -> OBJECT_BYTES + bytesOfChildren();
-                    case SEALED -> bytesOfChildren() / Math.max(1, children.length);
-                };
+        this.opaque = Arrays.stream(children).anyMatch(child -> child.opaque || (kind == Kind.RECORD && child.field == null));
     }
 
     /** Describes a type that {@link RecordCodec} has accepted. */
@@ -135,12 +144,12 @@ public final class ValueShape {
         }
     }
 
-    private long bytesOfChildren() {
-        long bytes = 0;
-        for (ValueShape child : children) {
-            bytes += child.fixedBytes;
+    private static @Nullable Object read(Field accessible, Object record) {
+        try {
+            return accessible.get(record);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(accessible + " is not accessible", e);
         }
-        return bytes;
     }
 
     /** Returns whether a value of this type can have a part that changes in place. */
@@ -189,13 +198,19 @@ public final class ValueShape {
             if (component.mutable && component.field == null) {
                 var _ = visitor.visit(record, this);
             } else if (component.mutable && component.field instanceof Field accessible) {
-                try {
-                    component.visitParts(accessible.get(record), visitor);
-                } catch (IllegalAccessException e) {
-                    throw new LinkageError(accessible + " is not accessible", e);
-                }
+                component.visitParts(read(accessible, record), visitor);
             }
         }
+    }
+
+    /** Returns whether a value is or contains a sorted set or map. */
+    boolean hasSortedPart(Object value) {
+        boolean[] found = {false};
+        visitParts(value, (part, _) -> {
+            found[0] |= ValueCollections.isSorted(part);
+            return !found[0] && isRepeatable(ChangeTracker.unwrap(part));
+        });
+        return found[0];
     }
 
     private void visitElements(Object part, Visitor visitor) {
@@ -214,30 +229,92 @@ public final class ValueShape {
                 : argument == 0 ? ((Map<?, ?>) part).keySet() : ((Map<?, ?>) part).values();
     }
 
-    /** Estimates the heap that a decoded value takes, beyond the length of its stored bytes. */
-    public long heapBytes(Object value) {
-        long[] bytes = {fixedBytes};
-        visitParts(value, (part, shape) -> {
-            if (shape.kind == Kind.COLLECTION || shape.kind == Kind.MAP) {
-                long each = shape.bytesOfChildren() + (shape.raw == List.class ? 0 : NODE_BYTES);
-                bytes[0] +=
-                        each * shape.elementsOf(ChangeTracker.unwrap(part), 0).size();
+    // ---- Estimating the heap
+
+    /** Estimates the heap that a decoded value takes. Its stored length stands for the fields that are not accessible. */
+    long heapBytes(Object value, int storedBytes) {
+        return bytesOf(value) + (opaque ? storedBytes : 0);
+    }
+
+    private long bytesOf(@Nullable Object value) {
+        if (!raw.isInstance(value) || value == null) {
+            return 0;
+        }
+        return switch (kind) {
+            case LEAF -> bytesOfLeaf(value);
+            case BYTES -> bytesOfArray(((byte[]) value).length);
+            case OPTIONAL -> ((Optional<?>) value).map(present -> OBJECT_BYTES + children[0].bytesOf(present)).orElse(0L);
+            case COLLECTION, MAP -> (ChangeTracker.isTracked(value) ? TRACKER_BYTES : 0) + bytesOfCollection(ChangeTracker.unwrap(value));
+            case RECORD -> bytesOfRecord(value);
+            case SEALED -> Arrays.stream(children).mapToLong(variant -> variant.bytesOf(value)).max().orElse(0);
+        };
+    }
+
+    /** The JVM shares enum constants and small boxes. */
+    private static long bytesOfLeaf(Object leaf) {
+        return switch (leaf) {
+            case Enum<?> _, Boolean _, Byte _ -> 0;
+            case Short _, Integer _ -> isCached(((Number) leaf).longValue()) ? 0 : OBJECT_BYTES;
+            case Long number -> isCached(number) ? 0 : LEAF_BYTES;
+            case Character character -> isCached(character) ? 0 : OBJECT_BYTES;
+            case Float _ -> OBJECT_BYTES;
+            case String text -> LEAF_BYTES + bytesOfArray(text.length());
+            default -> LEAF_BYTES;
+        };
+    }
+
+    private static boolean isCached(long number) {
+        return number >= Byte.MIN_VALUE && number <= Byte.MAX_VALUE;
+    }
+
+    private static long bytesOfArray(int length) {
+        return (OBJECT_BYTES + 7L + length) & -8;
+    }
+
+    private long bytesOfRecord(Object record) {
+        long bytes = OBJECT_BYTES;
+        for (ValueShape component : children) {
+            bytes += component.raw == long.class || component.raw == double.class ? Long.BYTES : POINTER_BYTES;
+            if (!component.raw.isPrimitive() && component.field instanceof Field accessible) {
+                bytes += component.bytesOf(read(accessible, record));
             }
-            return true;
-        });
-        return bytes[0];
+        }
+        return bytes;
+    }
+
+    private long bytesOfCollection(Object part) {
+        if (part instanceof EnumSet) {
+            return LIST_BYTES;
+        }
+        long size = elementsOf(part, 0).size();
+        long bytes = part instanceof List || part instanceof EnumMap
+                ? LIST_BYTES + size * POINTER_BYTES
+                : TABLE_BYTES + size * NODE_BYTES;
+        for (int index = 0; index < children.length && isRepeatable(part); index++) {
+            for (Object element : elementsOf(part, index)) {
+                bytes += children[index].bytesOf(element);
+            }
+        }
+        return bytes;
     }
 
     // ---- Comparing a part with its earlier self
 
-    /** Returns a collection's shallow copy or an array's hash, or null if reading the part could have a side effect. */
+    /**
+     * Returns a collection's shallow copy or an array's hash. Returns null if reading the part could have a side effect, or if
+     * another thread may change it.
+     */
     public @Nullable Object contentsOf(Object part) {
-        return switch (kind) {
-            case BYTES -> Arrays.hashCode((byte[]) part);
-            case COLLECTION -> isRepeatable(part) ? ((Collection<?>) part).toArray() : null;
-            case MAP -> isRepeatable(part) ? keysAndValuesOf((Map<?, ?>) part) : null;
-            default -> null;
-        };
+        if (kind == Kind.BYTES) {
+            return Arrays.hashCode((byte[]) part);
+        } else if (kind == Kind.RECORD || !isRepeatable(part) || THREAD_SAFE.get(part.getClass())) {
+            return null;
+        }
+        try {
+            return kind == Kind.MAP ? keysAndValuesOf((Map<?, ?>) part) : ((Collection<?>) part).toArray();
+        } catch (ConcurrentModificationException _) {
+            return null; // A sublist is invalid once its list has changed.
+        }
     }
 
     /** Another class may stand for a cursor, which can be iterated only once, or for more elements than fit the heap. */

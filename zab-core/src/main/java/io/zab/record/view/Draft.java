@@ -28,7 +28,15 @@ final class Draft implements Entries {
     private static final Cell IN_SLOT = new Cell(0, new byte[0]);
 
     private static final int ALLOWANCE_BYTES = 4 << 20;
+
+    /** What a slot takes of the allowance. */
     private static final int SLOT_BYTES = 200;
+
+    /** The heap of a slot with its entry in {@link #slots}. */
+    private static final int KEPT_SLOT_BYTES = 80;
+
+    /** The heap of a key without its bytes. A scan's keys belong to the record. */
+    private static final int KEY_BYTES = 36;
 
     /** A decoded value takes roughly this many times its stored bytes. */
     private static final int EXPANSION = 8;
@@ -114,7 +122,7 @@ final class Draft implements Entries {
         Slot slot = slots.get(key);
         if (slot == null) {
             if (allowance < 0) {
-                runLimits.keep(codec, SLOT_BYTES);
+                runLimits.keep(codec, KEPT_SLOT_BYTES + (scanned ? 0 : KEY_BYTES + key.bytes().length));
             }
             allowance -= SLOT_BYTES;
             byte[] stored = storedOf(key);

@@ -1,5 +1,6 @@
 package io.zab.record.view;
 
+import io.zab.codec.KeptHeap;
 import io.zab.codec.MapCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -9,25 +10,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunLimits {
     private final FirstPuts firstPuts;
-    private final long keptBytesMax;
-    private long keptBytes;
+    private final KeptHeap kept;
     private @Nullable IllegalStateException failure;
 
     /** Whether the run's values are being encoded, so that only one of them can be using a closed map. */
     volatile boolean encoding;
 
-    RunLimits(FirstPuts firstPuts, long keptBytesMax) {
+    RunLimits(FirstPuts firstPuts, KeptHeap kept) {
         this.firstPuts = firstPuts;
-        this.keptBytesMax = keptBytesMax;
+        this.kept = kept;
         firstPuts.beginRun();
     }
 
     /** Counts heap that the run needs until its end. */
     synchronized void keep(MapCodec codec, long bytes) {
-        keptBytes += bytes;
-        if (keptBytes > keptBytesMax) {
-            throw fail("The update changed nothing, because it would keep more than " + (keptBytesMax >> 20)
-                    + " MiB of values on the heap, the last from " + codec.name()
+        if (!kept.add(bytes)) {
+            throw fail("The update changed nothing, because the heap has no space for the " + (kept.bytes() >> 20)
+                    + " MiB of values that it has to keep, the last from " + codec.name()
                     + ". It must keep each value that it changes, and each that can change unnoticed, such as a byte array"
                     + " or a constructor's own copy of a list. Search with read(), and update by key");
         }
@@ -42,6 +41,10 @@ final class RunLimits {
                             + " itself, so a change to its value also changes the caller's object. Put a copy that the function"
                             + " creates");
         }
+    }
+
+    synchronized void endRun() {
+        firstPuts.endRun();
     }
 
     private IllegalStateException fail(String message) {

@@ -1,8 +1,12 @@
 package io.zab.record.view;
 
 import io.zab.PayloadTooLargeException;
-import io.zab.codec.Loans;
+import io.zab.codec.KeptHeap;
 import io.zab.codec.RecordSchema;
+import io.zab.collect.PersistentMap;
+import io.zab.record.state.Cell;
+import io.zab.record.state.EntryCost;
+import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +31,7 @@ public final class Workspace<S> {
 
     /** @param firstPuts the same for all runs of one update */
     public Workspace(RecordSchema<S> schema, Source source, FirstPuts firstPuts) {
-        this(schema, source, new RunLimits(firstPuts, Loans.KEPT_BYTES_MAX));
+        this(schema, source, new RunLimits(firstPuts, KeptHeap.inThisJvm(() -> bytesOf(schema, source))));
     }
 
     Workspace(RecordSchema<S> schema, Source source, RunLimits runLimits) {
@@ -36,6 +40,17 @@ public final class Workspace<S> {
         for (int map = 0; map < schema.maps().size(); map++) {
             all.add(new Draft(map, schema.maps().get(map), source, runLimits));
         }
+    }
+
+    /** Returns the heap that the record takes. It visits every entry. */
+    static long bytesOf(RecordSchema<?> schema, Source source) {
+        long bytes = 0;
+        for (int map = 0; map < schema.maps().size(); map++) {
+            for (PersistentMap.Node<Key, Cell> entry : source.appliedEntries(map)) {
+                bytes += EntryCost.of(entry.key(), entry.value().value());
+            }
+        }
+        return bytes;
     }
 
     /** Runs the function once, and passes on what it throws. */
@@ -48,6 +63,7 @@ public final class Workspace<S> {
                     drafts.add(draft);
                 }
             }
+            runLimits.endRun();
         }
     }
 

@@ -8,6 +8,12 @@ import io.zab.Since;
 import io.zab.Tag;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.time.DayOfWeek;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -83,13 +89,30 @@ class LargeScanTest {
         }
     }
 
+    @Tag(5)
+    record Sheet(List<Boolean> taken, List<Integer> counts, List<DayOfWeek> days) implements Value {
+        Sheet {
+            taken = new ArrayList<>(taken);
+        }
+
+        static Sheet of(int count) {
+            return new Sheet(
+                    Collections.nCopies(50, false),
+                    Collections.nCopies(50, count),
+                    Collections.nCopies(50, DayOfWeek.WEDNESDAY));
+        }
+    }
+
+    @Tag(6)
+    record Page(List<String> lines, Set<String> tags, Map<String, List<Integer>> parts) implements Value, Serializable {}
+
     record Shop(NavigableMap<Integer, Value> values, Set<Integer> ids) {}
 
     private static StoredRecord<Shop> shopOf(Supplier<Value> values) {
         var shop = new StoredRecord<>(Shop.class);
         shop.bytesMax = Integer.MAX_VALUE;
         shop.update(all -> IntStream.range(0, SIZE).forEach(id -> all.values().put(id, values.get())));
-        shop.keptBytesMax = 64 << 10;
+        shop.heapBytes = 512 << 10;
         return shop;
     }
 
@@ -196,7 +219,7 @@ class LargeScanTest {
     void changeThatNoCollectionReportsIsStored() {
         var copied = shopOf(() -> new Copied(List.of("a")));
         var blobs = shopOf(() -> new Blob(List.of(new byte[20])));
-        copied.keptBytesMax = blobs.keptBytesMax = 16 << 20;
+        copied.heapBytes = blobs.heapBytes = 64 << 20;
 
         copied.update(all -> ((Copied) scan(all)).add("b"));
         blobs.update(all -> ((Blob) scan(all)).chunks().getFirst()[0] = 7);
@@ -217,10 +240,60 @@ class LargeScanTest {
                 .isEqualTo(1);
     }
 
+    private static StoredRecord<Shop> blobsOf(int length, double shareOfHeap) {
+        var shop = shopOf(() -> new Blob(List.of(new byte[length])));
+        shop.heapBytes = (long) (SIZE * (140L + length) / shareOfHeap);
+        return shop;
+    }
+
+    @Test
+    void byteArraysThatTakeAThirdOfTheHeapCanBeScanned() {
+        for (int length : new int[] {16, 1000}) {
+            assertThat(writesOf(blobsOf(length, 1 / 3.0).update(LargeScanTest::scan))).isZero();
+        }
+    }
+
+    @Test
+    void recordAtItsHeapLimitLeavesAScanLess() {
+        var shop = blobsOf(1000, 0.7);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> shop.update(all -> all.values().headMap(SIZE / 3).forEach((_, _) -> {})))
+                .withMessageContaining("Search with read()");
+    }
+
+    @Test
+    void cachedBoxesAndEnumConstantsCostOnlyTheirReferences() {
+        var cached = shopOf(() -> Sheet.of(7));
+        var allocated = shopOf(() -> Sheet.of(7000));
+        cached.heapBytes = allocated.heapBytes = 44 << 20;
+
+        assertThat(writesOf(cached.update(LargeScanTest::scan))).isZero();
+        assertThatIllegalStateException().isThrownBy(() -> allocated.update(LargeScanTest::scan));
+    }
+
+    @Test
+    void lentValueIsSerializedWithPlainCollections() throws Exception {
+        Page page = new Page(List.of("a"), new TreeSet<>(Set.of("b")), Map.of("c", List.of(1)));
+        List<Value> returned = new ArrayList<>();
+        shopOf(() -> page).update(all -> returned.add(scan(all)));
+
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new ObjectOutputStream(bytes)) {
+            out.writeObject(returned.getFirst());
+        }
+
+        try (var in = new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
+            Page copy = (Page) in.readObject();
+            assertThat(copy).isEqualTo(page);
+            assertThat(copy.tags()).isExactlyInstanceOf(TreeSet.class);
+        }
+    }
+
     @Test
     void manyLookupsBecomeAScanThatTakesNoFurtherHeap() {
         var shop = new StoredRecord<>(Shop.class);
-        shop.keptBytesMax = 10 << 20;
+        shop.heapBytes = 12 << 20;
 
         Workspace.Effects effects =
                 shop.update(all -> assertThat(IntStream.range(0, 200_000).anyMatch(all.ids()::contains))

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.zab.record.state.PatchFormat;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Vector;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +107,40 @@ class RepeatedRunTest {
             scratch.put("c", List.of());
             all.nested().put("b", scratch);
         });
+    }
+
+    @Test
+    @SuppressWarnings("JdkObsolete")
+    void anotherThreadMayChangeAThreadSafeCollectionDuringARun() {
+        Map<String, List<Integer>> map = new ConcurrentHashMap<>();
+        List<List<String>> lists =
+                List.of(new CopyOnWriteArrayList<>(), Collections.synchronizedList(items), new Vector<>());
+
+        FirstPuts firstPuts = new FirstPuts();
+        for (String name : List.of("ann", "bob")) {
+            Workspace.Effects effects = shop.run(firstPuts, all -> {
+                all.nested().put("a", map);
+                lists.forEach(list -> all.carts().put("cart" + all.carts().size(), new Cart(list)));
+                CompletableFuture.runAsync(() -> {
+                            map.put(name, List.of());
+                            lists.forEach(list -> list.add(name));
+                        })
+                        .join();
+            });
+
+            assertThat(StoredRecord.writesOf(effects)).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void callerMayChangeItsObjectBetweenTwoRuns() {
+        Consumer<Shop> function = all -> all.carts().put("a", new Cart(items));
+        FirstPuts firstPuts = new FirstPuts();
+        shop.run(firstPuts, function);
+
+        items.add("jam");
+
+        assertThat(StoredRecord.writesOf(shop.run(firstPuts, function))).isEqualTo(1);
     }
 
     @Test

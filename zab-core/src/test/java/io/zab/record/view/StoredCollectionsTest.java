@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Since;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Objects;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -209,6 +211,44 @@ class StoredCollectionsTest {
         blog.update(all -> all.posts().put("a", new Tagged(null, Map.of())));
 
         assertThat(blog.read().posts().get("a").tags()).isEmpty();
+    }
+
+    record Filtered(Map<String, String> attributes) {
+        @Override
+        public Map<String, String> attributes() {
+            Map<String, String> present = new HashMap<>(attributes);
+            present.values().removeIf(Objects::isNull);
+            return present;
+        }
+    }
+
+    record Grouped(List<Set<String>> groups) {
+        @Override
+        public List<Set<String>> groups() {
+            return groups.stream().map(Collections::unmodifiableSet).toList();
+        }
+    }
+
+    record Catalog(Map<String, Filtered> filtered, Map<String, Grouped> grouped) {}
+
+    @Test
+    void accessorThatChangesTheContentsDecidesWhatIsStored() {
+        var catalog = new StoredRecord<>(Catalog.class);
+        for (Map<String, String> attributes : List.<Map<String, String>>of(new HashMap<>(), new TreeMap<>())) {
+            attributes.put("a", "1");
+            attributes.put("b", null);
+            catalog.update(all -> all.filtered().put("k", new Filtered(attributes)));
+
+            assertThat(catalog.read().filtered().get("k").attributes()).isEqualTo(Map.of("a", "1"));
+        }
+    }
+
+    @Test
+    void accessorThatWrapsNestedSortedSetsDoesNotHideTheirOrder() {
+        var catalog = new StoredRecord<>(Catalog.class);
+        catalog.update(all -> all.grouped().put("k", new Grouped(List.of(new TreeSet<>()))));
+
+        assertThat(catalog.read().grouped().get("k").groups.getFirst()).isInstanceOf(SortedSet.class);
     }
 
     record Task(String name, int priority) implements Comparable<Task> {

@@ -1,5 +1,6 @@
 package io.zab.record.view;
 
+import io.zab.codec.KeptHeap;
 import io.zab.codec.RecordSchema;
 import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
@@ -19,7 +20,7 @@ final class StoredRecord<S> implements Source {
 
     int activeVersion = Integer.MAX_VALUE;
     int bytesMax = 1 << 20;
-    long keptBytesMax = Long.MAX_VALUE;
+    long heapBytes = Long.MAX_VALUE;
 
     StoredRecord(Class<S> type) {
         this.schema = RecordSchema.of(type);
@@ -42,7 +43,7 @@ final class StoredRecord<S> implements Source {
 
     /** Runs a function, and stores nothing. */
     Workspace.Effects run(FirstPuts firstPuts, Consumer<S> function) {
-        Workspace<S> workspace = new Workspace<>(schema, this, new RunLimits(firstPuts, keptBytesMax));
+        Workspace<S> workspace = new Workspace<>(schema, this, new RunLimits(firstPuts, new KeptHeap(heapBytes, () -> Workspace.bytesOf(schema, this))));
         var _ = workspace.run(all -> {
             function.accept(all);
             return null;

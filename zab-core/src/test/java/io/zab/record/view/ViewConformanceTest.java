@@ -10,6 +10,7 @@ import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.Feature;
 import com.google.common.collect.testing.features.MapFeature;
+import io.zab.codec.KeptHeap;
 import io.zab.codec.MapCodec;
 import io.zab.codec.RecordSchema;
 import io.zab.collect.PersistentMap;
@@ -137,7 +138,7 @@ class ViewConformanceTest {
                 return tree;
             }
         };
-        return viewOf(new Draft(map, CODECS.get(map), source, new RunLimits(new FirstPuts(), Long.MAX_VALUE)));
+        return viewOf(new Draft(map, CODECS.get(map), source, new RunLimits(new FirstPuts(), KeptHeap.inThisJvm(() -> 0))));
     }
 
     private static <T> T frozen(int map, List<Map.Entry<String, String>> entries) {
