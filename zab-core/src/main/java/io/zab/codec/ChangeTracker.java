@@ -64,7 +64,9 @@ final class ChangeTracker {
     private static final ClassValue<Class<?>[]> IMPLEMENTED = new ClassValue<>() {
         @Override
         protected Class<?>[] computeValue(Class<?> type) {
-            return Stream.concat(INTERFACES.stream().filter(each -> each.isAssignableFrom(type)), Stream.of(Replaceable.class))
+            return Stream.concat(
+                            INTERFACES.stream().filter(each -> each.isAssignableFrom(type)),
+                            Stream.of(Replaceable.class))
                     .toArray(Class<?>[]::new);
         }
     };

@@ -63,7 +63,8 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
         Component preferringSorted(Field accessible, ValueShape shape) throws IllegalAccessException {
             MethodHandle field =
                     MethodHandles.lookup().unreflectGetter(accessible).asType(getter.type());
-            MethodHandle fromTwo = MethodHandles.filterArguments(CHOOSE.bindTo(new SortedField(shape)), 0, getter, field);
+            MethodHandle fromTwo =
+                    MethodHandles.filterArguments(CHOOSE.bindTo(new SortedField(shape)), 0, getter, field);
             return new Component(where, MethodHandles.permuteArguments(fromTwo, getter.type(), 0, 0), codec, versioned);
         }
 
@@ -106,11 +107,16 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     }
 
     /** Chooses between an accessor's result and its field. */
-    private record SortedField(ValueShape shape) implements BiFunction<@Nullable Object, @Nullable Object, @Nullable Object> {
+    private record SortedField(ValueShape shape)
+            implements BiFunction<@Nullable Object, @Nullable Object, @Nullable Object> {
         @Override
         @SuppressWarnings("ReferenceEquality")
         public @Nullable Object apply(@Nullable Object result, @Nullable Object field) {
-            return result != field && result != null && field != null && shape.hasSortedPart(field) && result.equals(field)
+            return result != field
+                            && result != null
+                            && field != null
+                            && shape.hasSortedPart(field)
+                            && result.equals(field)
                     ? field
                     : result;
         }

@@ -261,7 +261,9 @@ final class RecordCodec {
             // An accessor's copy or read-only view would hide that a set or map is sorted.
             ValueShape shape = dialect.isValue() ? ValueShape.of(component.getGenericType()) : null;
             components.add(
-                    shape != null && shape.contains(Set.class, Map.class) && ValueShape.fieldOf(component) instanceof Field field
+                    shape != null
+                                    && shape.contains(Set.class, Map.class)
+                                    && ValueShape.fieldOf(component) instanceof Field field
                             ? derived.preferringSorted(field, shape)
                             : derived);
         }

@@ -102,7 +102,8 @@ public final class ValueShape {
                 || kind == Kind.COLLECTION
                 || kind == Kind.MAP
                 || Arrays.stream(children).anyMatch(ValueShape::isMutable);
-        this.opaque = Arrays.stream(children).anyMatch(child -> child.opaque || (kind == Kind.RECORD && child.field == null));
+        this.opaque =
+                Arrays.stream(children).anyMatch(child -> child.opaque || (kind == Kind.RECORD && child.field == null));
     }
 
     /** Describes a type that {@link RecordCodec} has accepted. */
@@ -243,10 +244,18 @@ public final class ValueShape {
         return switch (kind) {
             case LEAF -> bytesOfLeaf(value);
             case BYTES -> bytesOfArray(((byte[]) value).length);
-            case OPTIONAL -> ((Optional<?>) value).map(present -> OBJECT_BYTES + children[0].bytesOf(present)).orElse(0L);
-            case COLLECTION, MAP -> (ChangeTracker.isTracked(value) ? TRACKER_BYTES : 0) + bytesOfCollection(ChangeTracker.unwrap(value));
+            case OPTIONAL ->
+                ((Optional<?>) value)
+                        .map(present -> OBJECT_BYTES + children[0].bytesOf(present))
+                        .orElse(0L);
+            case COLLECTION, MAP ->
+                (ChangeTracker.isTracked(value) ? TRACKER_BYTES : 0) + bytesOfCollection(ChangeTracker.unwrap(value));
             case RECORD -> bytesOfRecord(value);
-            case SEALED -> Arrays.stream(children).mapToLong(variant -> variant.bytesOf(value)).max().orElse(0);
+            case SEALED ->
+                Arrays.stream(children)
+                        .mapToLong(variant -> variant.bytesOf(value))
+                        .max()
+                        .orElse(0);
         };
     }
 

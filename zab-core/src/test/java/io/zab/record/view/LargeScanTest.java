@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.zab.Since;
 import io.zab.Tag;
-import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.lang.ref.WeakReference;
 import java.time.DayOfWeek;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -104,7 +104,8 @@ class LargeScanTest {
     }
 
     @Tag(6)
-    record Page(List<String> lines, Set<String> tags, Map<String, List<Integer>> parts) implements Value, Serializable {}
+    record Page(List<String> lines, Set<String> tags, Map<String, List<Integer>> parts)
+            implements Value, Serializable {}
 
     record Shop(NavigableMap<Integer, Value> values, Set<Integer> ids) {}
 
@@ -249,7 +250,8 @@ class LargeScanTest {
     @Test
     void byteArraysThatTakeAThirdOfTheHeapCanBeScanned() {
         for (int length : new int[] {16, 1000}) {
-            assertThat(writesOf(blobsOf(length, 1 / 3.0).update(LargeScanTest::scan))).isZero();
+            assertThat(writesOf(blobsOf(length, 1 / 3.0).update(LargeScanTest::scan)))
+                    .isZero();
         }
     }
 
@@ -258,7 +260,8 @@ class LargeScanTest {
         var shop = blobsOf(1000, 0.7);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> shop.update(all -> all.values().headMap(SIZE / 3).forEach((_, _) -> {})))
+                .isThrownBy(
+                        () -> shop.update(all -> all.values().headMap(SIZE / 3).forEach((_, _) -> {})))
                 .withMessageContaining("Search with read()");
     }
 

@@ -43,7 +43,8 @@ final class StoredRecord<S> implements Source {
 
     /** Runs a function, and stores nothing. */
     Workspace.Effects run(FirstPuts firstPuts, Consumer<S> function) {
-        Workspace<S> workspace = new Workspace<>(schema, this, new RunLimits(firstPuts, new KeptHeap(heapBytes, () -> Workspace.bytesOf(schema, this))));
+        Workspace<S> workspace = new Workspace<>(
+                schema, this, new RunLimits(firstPuts, new KeptHeap(heapBytes, () -> Workspace.bytesOf(schema, this))));
         var _ = workspace.run(all -> {
             function.accept(all);
             return null;

@@ -138,7 +138,8 @@ class ViewConformanceTest {
                 return tree;
             }
         };
-        return viewOf(new Draft(map, CODECS.get(map), source, new RunLimits(new FirstPuts(), KeptHeap.inThisJvm(() -> 0))));
+        return viewOf(
+                new Draft(map, CODECS.get(map), source, new RunLimits(new FirstPuts(), KeptHeap.inThisJvm(() -> 0))));
     }
 
     private static <T> T frozen(int map, List<Map.Entry<String, String>> entries) {
