@@ -1,6 +1,11 @@
 package io.zab.concurrent;
 
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +27,9 @@ public final class RelayedLogger extends MarkerIgnoringBase {
 
     /** An estimate for a stack trace. */
     private static final int BYTES_PER_CAUSE = 4096;
+
+    /** Causes can form a cycle. */
+    private static final int CAUSES_MAX = 64;
 
     private static final ScopedValue<Boolean> MUST_NOT_WAIT = ScopedValue.newInstance();
 
@@ -65,7 +73,9 @@ public final class RelayedLogger extends MarkerIgnoringBase {
                     ? cause
                     : MessageFormatter.arrayFormat("{}", new Object[] {arguments[i]}, null)
                             .getMessage();
-            bytes += values[i] instanceof String text ? text.length() : BYTES_PER_CAUSE;
+            bytes += values[i] instanceof Throwable cause
+                    ? bytesOf(cause)
+                    : String.valueOf(values[i]).length();
         }
         Map<String, String> context = MDC.getCopyOfContextMap();
         LogQueue.SHARED.add(1, bytes, () -> {
@@ -74,6 +84,24 @@ public final class RelayedLogger extends MarkerIgnoringBase {
             }
             write(level, pattern, values);
         });
+    }
+
+    /** A message can be as large as the payload that it quotes. */
+    private static long bytesOf(Throwable thrown) {
+        long bytes = 0;
+        Queue<Throwable> next = new ArrayDeque<>(List.of(thrown));
+        for (int count = 0; count < CAUSES_MAX && !next.isEmpty(); count++) {
+            Throwable each = next.remove();
+            bytes += BYTES_PER_CAUSE;
+            try {
+                bytes += String.valueOf(each.getMessage()).length();
+                Optional.ofNullable(each.getCause()).ifPresent(next::add);
+            } catch (RuntimeException | StackOverflowError _) {
+                // The application's exception is broken, which must not fail the thread that logs it.
+            }
+            Collections.addAll(next, each.getSuppressed());
+        }
+        return bytes;
     }
 
     private void write(Level level, String pattern, @Nullable Object[] values) {

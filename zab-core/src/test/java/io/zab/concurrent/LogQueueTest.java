@@ -135,6 +135,20 @@ class LogQueueTest {
     }
 
     @Test
+    void messagesOfAnExceptionAndItsCausesCountAgainstTheBound() throws InterruptedException {
+        var large = new IllegalStateException("x".repeat((int) (LogQueue.BYTES_MAX / 8)));
+        block(LogQueue.SHARED);
+        runOnOwnThread(() -> IntStream.range(0, 20).forEach(_ -> log.warn("failed", new RuntimeException("", large))));
+        unblocked.complete(true);
+        LogQueue.SHARED.flush(Duration.ofMinutes(1));
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(written.take().getMessage()).isEqualTo("failed");
+        }
+        assertThat(written.take().getFormattedMessage()).startsWith("12 lines were dropped");
+    }
+
+    @Test
     void urgentLineAlsoOvertakesInTheQueueBehindTheAppender() {
         var output = new LogQueue("zab-output");
         List<String> printed = new ArrayList<>();

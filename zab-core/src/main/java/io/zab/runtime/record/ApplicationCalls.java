@@ -28,7 +28,6 @@ final class ApplicationCalls {
     private final String stall;
     private final AtomicInteger interrupting = new AtomicInteger();
     private volatile @Nullable Call current;
-    private volatile @Nullable String problem;
     private long calls;
 
     // Confined to the protocol thread.
@@ -60,10 +59,9 @@ final class ApplicationCalls {
         Thread.interrupted();
     }
 
-    /** Returns why the node is not ready, or null. Any thread. */
-    @Nullable
-    String problem() {
-        return problem;
+    /** Any thread. */
+    boolean isServing(PendingAnswer answer) {
+        return current instanceof Call call && answer.equals(call.served);
     }
 
     private void check(long now) {
@@ -76,15 +74,18 @@ final class ApplicationCalls {
         if (call != null && late && stopped != number) {
             call.revoke.run();
             stopped = startInterrupt(call) ? number : stopped;
+            host.scope()
+                    .log()
+                    .warnRateLimited("overdue call", stall.formatted("by its deadline") + ". It is being stopped");
         }
+        boolean wasStalled = overdue.isStalled();
         if (overdue.advance(late, late ? number : 0, now)) {
             host.scope().log().metrics().onStall(Stall.STATE_MACHINE);
         }
-        if (overdue.isStalled() || problem != null) {
+        if (overdue.isStalled() || wasStalled) {
             String since = TimeUnit.NANOSECONDS.toSeconds(overdue.nanos()) + " s after its deadline and an interrupt";
             String reason = overdue.isStalled() ? stall.formatted(since) + ". The log has its stack" : null;
-            problem = reason;
-            host.scope().board().publishStuckCall(thread, overdue.nanos() >= DEAD_NANOS ? reason : null);
+            host.scope().board().publishStuckCall(thread, reason, overdue.nanos() >= DEAD_NANOS);
         }
     }
 

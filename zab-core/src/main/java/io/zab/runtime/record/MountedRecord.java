@@ -154,14 +154,6 @@ public final class MountedRecord<S> implements MountListener {
     }
 
     @Override
-    public Optional<String> outOfServiceReason() {
-        return Optional.ofNullable(running).stream()
-                .flatMap(started -> started.workers().stream())
-                .flatMap(worker -> Optional.ofNullable(worker.calls.problem()).stream())
-                .findFirst();
-    }
-
-    @Override
     public void onClosing() {
         Running<S> started = running();
         started.waiters.close();

@@ -162,7 +162,9 @@ final class UpdateCall<S> extends PendingAnswer implements Update<S> {
     }
 
     private Supplier<DeadlinePassedException> deadlineFailure() {
-        String obstacle = updater.describeObstacle(parkedFor);
+        String obstacle = updater.worker.calls.isServing(this)
+                ? "its own function was still running, and is being stopped"
+                : updater.describeObstacle(parkedFor);
         return () -> new DeadlinePassedException(
                 RequestExceptions.NOT_APPLIED + describeDeadline() + "; " + obstacle + ". Retrying is safe");
     }

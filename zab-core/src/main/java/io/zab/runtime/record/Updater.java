@@ -182,7 +182,7 @@ final class Updater<S> implements Driver<S> {
         return parkedFor > activeVersion()
                 ? "the update writes something that needs version " + parkedFor + " of " + label + ", but version "
                         + activeVersion() + " is active until all nodes run the new release"
-                : "the update was waiting for its function, earlier updates or conflicting ones of " + label;
+                : "the update was waiting for earlier or conflicting updates of " + label;
     }
 
     // ---- For the proposer

@@ -49,6 +49,8 @@ public final class StatusBoard {
 
     private record Published(PeerStatus peer, long atNanos) {}
 
+    private record StuckCall(String reason, boolean needsRestart) {}
+
     private record Observers(List<PeerStatus.Other> all, long atNanos) {}
 
     private volatile Published published;
@@ -74,7 +76,7 @@ public final class StatusBoard {
     private volatile List<FailoverStep> steps = List.of();
     private final Signal changed = new Signal();
     private final List<Runnable> changeListeners = new CopyOnWriteArrayList<>();
-    private final Map<Thread, String> stuckCalls = new ConcurrentHashMap<>();
+    private final Map<Thread, StuckCall> stuckCalls = new ConcurrentHashMap<>();
 
     /**
      * Creates a board.
@@ -174,9 +176,12 @@ public final class StatusBoard {
         livenessProblem = reason;
     }
 
-    /** Publishes why this thread's call of the application needs a restart, or null. Protocol thread. */
-    public void publishStuckCall(Thread thread, @Nullable String reason) {
-        stuckCalls.compute(thread, (_, _) -> reason);
+    /**
+     * Publishes why this thread's call of the application makes the node not ready, or null. That shows only in the {@link #status},
+     * because the node's other mounts and its duties as a leader go on. Protocol thread.
+     */
+    public void publishStuckCall(Thread thread, @Nullable String reason, boolean needsRestart) {
+        stuckCalls.compute(thread, (_, _) -> reason == null ? null : new StuckCall(reason, needsRestart));
     }
 
     public void publishBlocked(List<PeerId> peers) {
@@ -295,7 +300,11 @@ public final class StatusBoard {
     }
 
     public @Nullable String livenessProblem() {
-        return stuckCalls.values().stream().findAny().orElse(livenessProblem);
+        return stuckCalls.values().stream()
+                .filter(StuckCall::needsRestart)
+                .map(StuckCall::reason)
+                .findAny()
+                .orElse(livenessProblem);
     }
 
     public Members members() {
@@ -421,6 +430,9 @@ public final class StatusBoard {
         Zxid isApplied = Zxid.max(applied, peer.applied());
         Zxid committed = Zxid.max(peer.committed(), isApplied);
         String missing = missing(peer);
+        for (StuckCall call : stuckCalls.values()) {
+            missing = missing == null ? call.reason() : missing;
+        }
         return new NodeStatus(
                 cluster,
                 self,
@@ -431,7 +443,7 @@ public final class StatusBoard {
                 peer.durable(),
                 committed,
                 isApplied,
-                peer.ready(),
+                missing == null,
                 peer.voter(),
                 quarantine,
                 peer.bootstrapped(),

@@ -98,7 +98,9 @@ class OverdueFunctionTest {
                 }
             });
 
-            assertThat(failureOf(late)).isInstanceOf(DeadlinePassedException.class);
+            assertThat(failureOf(late))
+                    .isInstanceOf(DeadlinePassedException.class)
+                    .hasMessageContaining("its own function was still running");
             assertThat(cluster.get(1).update(all -> all.add("a")).join()).isOne();
         }
     }
@@ -150,6 +152,7 @@ class OverdueFunctionTest {
 
             cluster.await(() -> cluster.node(1).health().ready().reason().contains("after its deadline"));
             assertThat(cluster.node(1).health().ready().ok()).isFalse();
+            assertThat(cluster.node(1).status().ready()).isFalse();
             assertThat(cluster.node(1).health().live().ok()).isTrue();
             assertThat(cluster.node(2).health().ready().reason()).doesNotContain("stalled");
 
