@@ -217,7 +217,7 @@ class BusyCarrierTest {
         var report = zab.lock("report");
         lock.lock();
         try {
-            var _ = report.withMaxHoldTime(Duration.ofMillis(100)).acquire();
+            var _ = report.withMaxHoldTime(Duration.ofSeconds(3)).acquire();
             await(startOnPlatform(report::acquireBlocking), "the lock after its first hold has ended");
         } finally {
             lock.unlock();

@@ -147,7 +147,7 @@ class UnreadLogTest {
 
         stopReading();
         CompletableFuture<Hold> limited =
-                client.lock("report").withMaxHoldTime(Duration.ofMillis(100)).acquire();
+                client.lock("report").withMaxHoldTime(Duration.ofSeconds(3)).acquire();
 
         assertThat(limited.thenCompose(Hold::lost)).succeedsWithin(LIMIT);
         assertThat(client.lock("report").acquire()).succeedsWithin(LIMIT);
