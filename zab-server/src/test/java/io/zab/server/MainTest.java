@@ -351,7 +351,7 @@ class MainTest {
         node.fillDiskUpTo(999);
 
         assertThat(run("status", "--server", url)).isZero();
-        assertThat(out()).contains("999 bytes free", "rejects proposals");
+        assertThat(out()).contains("writes     rejected: the disk has only 999 bytes free");
     }
 
     @Test

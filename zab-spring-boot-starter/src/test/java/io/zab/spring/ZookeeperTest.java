@@ -198,7 +198,7 @@ class ZookeeperTest {
     }
 
     @Test
-    void variablesAreBoundOrRefused() {
+    void variablesAreBoundAndAUserThatSpringCannotBindStopsNoStart() {
         Map<String, Object> variables = Map.of(
                 "ZAB_ZOOKEEPER_ENABLED", "true",
                 "ZAB_ZOOKEEPER_TLS_BIND_PORT", "2999",
@@ -211,9 +211,7 @@ class ZookeeperTest {
         assertThat(properties.zookeeper().tls().bindPort()).isEqualTo(2999);
         assertThat(properties.zookeeper().saslUsers()).isEqualTo(Map.of("bob", SECRET));
         assertThat(properties.toString()).doesNotContain(SECRET);
-        assertThatThrownBy(() -> VariablesTest.requireApplied(environment(variables)))
-                .hasMessageStartingWith("ZAB_ZOOKEEPER_SASL_USERS_EVE is not a setting")
-                .hasMessageNotContainingAny("\n", SECRET);
+        VariablesTest.requireApplied(environment(variables)); // That class checks the warning.
     }
 
     @Test

@@ -238,7 +238,7 @@ public final class FakeNode implements ZabNode {
 
             @Override
             public String storageProblem() {
-                return null;
+                return diskUsableBytes < 1_000 ? "the disk has only " + diskUsableBytes + " bytes free" : null;
             }
 
             @Override

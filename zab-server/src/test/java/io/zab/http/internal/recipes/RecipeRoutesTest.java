@@ -121,7 +121,8 @@ class RecipeRoutesTest {
 
             assertThat(own.send(2, "GET /holds/long").json().toString()).contains("token=" + held.get("token"));
             assertThat(own.send(2, "GET /console/holds").json().toString()).contains("token=" + held.get("token"));
-            assertThat(own.send(2, "DELETE /holds/long/" + held.get("token")).json())
+            assertThat(own.send(2, "DELETE /holds/long/" + held.get("token") + "?now=true")
+                            .json())
                     .containsEntry("released", true);
             assertThat(own.send(2, "POST /locks/long?wait=50000&timeout=50000").status())
                     .isEqualTo(200);
