@@ -447,7 +447,7 @@ class ArchitectureTest {
                                         "io.zab.sqlite",
                                         "io.zab.transport.netty",
                                         "io.zab.zookeeper")),
-                        Map.entry(HEAP, Set.of("io.zab.recipes", "io.zab.micrometer")),
+                        Map.entry(HEAP, Set.of("io.zab.http", "io.zab.recipes", "io.zab.micrometer")),
                         Map.entry(PROTOCOL, Set.of("io.zab.testkit")),
                         Map.entry(PEER, Set.of("io.zab.testkit")),
                         Map.entry(ON_DISK, Set.of("io.zab.testkit")),
