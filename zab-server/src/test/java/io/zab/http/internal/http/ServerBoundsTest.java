@@ -231,7 +231,10 @@ class ServerBoundsTest {
 
         assertThat(statusBehindIdleClients()).isEqualTo(200);
 
-        assertThat(member.ask("GET /status").status()).isEqualTo(200);
+        assertThat(member.head("GET /status", "Authorization: Bearer accepted")
+                        .read()
+                        .status())
+                .isEqualTo(200);
         assertThatThrownBy(stranger::read).isInstanceOf(EOFException.class);
     }
 
