@@ -17,12 +17,16 @@ public final class EntryCost {
 
     /** Returns the size of an entry, which is the same on all nodes. */
     public static long of(Key key, byte[] value) {
-        return (long) ENTRY_BYTES + key.bytes().length + value.length;
+        return of(key.bytes().length, value.length);
     }
 
-    /** Returns the gap that this JVM's collector leaves beside a value. */
-    static long paddingOf(byte[] value) {
-        return value.length < LARGE_ARRAY_BYTES ? 0 : ArrayLayout.IN_USE.bytesOf(value.length) - value.length;
+    static long of(int keyLength, int valueLength) {
+        return (long) ENTRY_BYTES + keyLength + valueLength;
+    }
+
+    /** Returns the gap that this JVM's collector leaves beside an array. */
+    static long paddingOf(int length) {
+        return length < LARGE_ARRAY_BYTES ? 0 : ArrayLayout.IN_USE.bytesOf(length) - length;
     }
 
     /** Returns the heap that a map takes in this JVM. */

@@ -47,7 +47,7 @@ public final class StateFormat {
         out.writeLong(table.revision());
         out.writeLong(table.foreignRevision());
         out.writeInt(table.entries().size());
-        for (PersistentMap.Node<Key, Cell> entry : table.entries()) {
+        for (Tree.Node entry : table.entries()) {
             writeBytes(entry.key().bytes(), out);
             out.writeLong(entry.value().revision());
             writeBytes(entry.value().value(), out);
@@ -88,17 +88,11 @@ public final class StateFormat {
     private static Table readTable(DataInput in) throws IOException {
         long revision = in.readLong();
         long foreignRevision = in.readLong();
-        List<Key> keys = new ArrayList<>();
-        List<Cell> cells = new ArrayList<>();
-        long heapBytes = 0;
-        long paddingBytes = 0;
+        Tree.Builder entries = new Tree.Builder();
         for (int left = in.readInt(); left > 0; left--) {
-            keys.add(new Key(readBytes(in)));
-            cells.add(new Cell(in.readLong(), readBytes(in)));
-            heapBytes += EntryCost.of(keys.getLast(), cells.getLast().value());
-            paddingBytes += EntryCost.paddingOf(cells.getLast().value());
+            entries.add(readBytes(in), in.readLong(), readBytes(in));
         }
-        return new Table(PersistentMap.ofSorted(keys, cells), revision, foreignRevision, heapBytes, paddingBytes);
+        return new Table(entries.build(), revision, foreignRevision);
     }
 
     private static byte[] readBytes(DataInput in) throws IOException {

@@ -1,7 +1,5 @@
 package io.zab.record.state;
 
-import io.zab.collect.PersistentMap;
-
 /**
  * One version of a map.
  *
@@ -10,9 +8,12 @@ import io.zab.collect.PersistentMap;
  * @param heapBytes the sum of the entries' {@linkplain EntryCost sizes}
  * @param paddingBytes what this JVM's collector wastes beside them
  */
-public record Table(
-        PersistentMap<Key, Cell> entries, long revision, long foreignRevision, long heapBytes, long paddingBytes) {
-    static final Table EMPTY = new Table(PersistentMap.empty(), 0, 0, 0, 0);
+public record Table(Tree entries, long revision, long foreignRevision, long heapBytes, long paddingBytes) {
+    static final Table EMPTY = new Table(Tree.empty(), 0, 0);
+
+    Table(Tree entries, long revision, long foreignRevision) {
+        this(entries, revision, foreignRevision, entries.heapBytes(), entries.paddingBytes());
+    }
 
     /** Returns whether a part's reads would give the same now, if they saw the revision {@code base} and this chain's writes. */
     boolean isCurrent(Part part, long base, Chain own) {
@@ -40,25 +41,14 @@ public record Table(
 
     /** @param own the chain that the command continues */
     Table write(Part part, long next, Chain own) {
-        PersistentMap<Key, Cell> written = part.cleared() ? PersistentMap.empty() : entries;
-        long bytes = part.cleared() ? 0 : heapBytes;
-        long padding = part.cleared() ? 0 : paddingBytes;
+        Tree written = part.cleared() ? Tree.empty() : entries;
         for (Step step : part.steps()) {
             if (step.writes()) {
                 Key key = step.key();
                 byte[] value = step.value();
-                Cell old = written.get(key);
-                if (old != null) {
-                    bytes -= EntryCost.of(key, old.value());
-                    padding -= EntryCost.paddingOf(old.value());
-                }
-                if (value != null) {
-                    bytes += EntryCost.of(key, value);
-                    padding += EntryCost.paddingOf(value);
-                }
                 written = value == null ? written.remove(key) : written.put(key, new Cell(next, value));
             }
         }
-        return new Table(written, next, own.includes(revision) ? foreignRevision : revision, bytes, padding);
+        return new Table(written, next, own.includes(revision) ? foreignRevision : revision);
     }
 }

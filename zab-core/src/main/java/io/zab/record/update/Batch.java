@@ -1,11 +1,11 @@
 package io.zab.record.update;
 
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Step;
+import io.zab.record.state.Tree;
 import io.zab.record.view.Source;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class Batch<S> implements Source {
     private final List<Layer> layers;
 
     /** The maps that a run has scanned, with all layers applied. */
-    private final Map<Integer, PersistentMap<Key, Cell>> scanned = new HashMap<>();
+    private final Map<Integer, Tree> scanned = new HashMap<>();
 
     private long bytes;
     private boolean writes;
@@ -92,15 +92,15 @@ final class Batch<S> implements Source {
     }
 
     @Override
-    public PersistentMap<Key, Cell> appliedEntries(int map) {
+    public Tree appliedEntries(int map) {
         return base.table(map).entries();
     }
 
     /** The monitor serves a function that scans two maps from parallel threads. */
     @Override
-    public synchronized PersistentMap<Key, Cell> entries(int map) {
+    public synchronized Tree entries(int map) {
         return scanned.computeIfAbsent(map, _ -> {
-            PersistentMap<Key, Cell> entries = base.table(map).entries();
+            Tree entries = base.table(map).entries();
             for (Layer each : layers) {
                 entries = each.applyTo(map, entries);
             }

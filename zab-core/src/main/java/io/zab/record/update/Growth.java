@@ -1,12 +1,9 @@
 package io.zab.record.update;
 
-import io.zab.collect.PersistentMap;
-import io.zab.record.state.Cell;
 import io.zab.record.state.EntryCost;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.Step;
-import io.zab.record.state.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +30,7 @@ final class Growth {
         long bytes = boundOf(parts);
         for (Part part : parts) {
             if (part.cleared()) {
-                bytes -= sizeOf(part.map(), seen);
+                bytes -= seen.entries(part.map()).heapBytes();
             } else {
                 for (Step step : part.steps()) {
                     bytes -= step.writes() ? costOf(step.key(), seen.find(part.map(), step.key())) : 0;
@@ -66,20 +63,6 @@ final class Growth {
             }
         }
         return deletes && rewritten <= REWRITTEN_BYTES_MAX;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // The same tree shows that no layer has written the map.
-    private static long sizeOf(int map, Batch<?> seen) {
-        Table applied = seen.base.table(map);
-        PersistentMap<Key, Cell> entries = seen.entries(map);
-        if (entries == applied.entries()) {
-            return applied.heapBytes();
-        }
-        long bytes = 0;
-        for (PersistentMap.Node<Key, Cell> entry : entries) {
-            bytes += EntryCost.of(entry.key(), entry.value().value());
-        }
-        return bytes;
     }
 
     private static long costOf(Key key, byte @Nullable [] value) {

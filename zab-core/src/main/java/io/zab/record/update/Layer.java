@@ -1,11 +1,11 @@
 package io.zab.record.update;
 
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.Step;
 import io.zab.record.state.Step.Seen;
+import io.zab.record.state.Tree;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,13 +62,13 @@ final class Layer {
         return merged.cleared ? new Step(key, Seen.NOTHING, true, null) : null;
     }
 
-    PersistentMap<Key, Cell> applyTo(int map, PersistentMap<Key, Cell> below) {
+    Tree applyTo(int map, Tree below) {
         Merged merged = maps.get(map);
         return merged == null ? below : apply(partOf(map, merged), below);
     }
 
-    static PersistentMap<Key, Cell> apply(Part part, PersistentMap<Key, Cell> below) {
-        PersistentMap<Key, Cell> entries = part.cleared() ? PersistentMap.empty() : below;
+    static Tree apply(Part part, Tree below) {
+        Tree entries = part.cleared() ? Tree.empty() : below;
         for (Step step : part.steps()) {
             byte[] value = step.value();
             if (step.writes()) {

@@ -1,9 +1,7 @@
 package io.zab.record.view;
 
-import io.zab.collect.PersistentMap;
-import io.zab.collect.PersistentMap.Node;
-import io.zab.record.state.Cell;
-import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
+import io.zab.record.state.Tree.Node;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -13,26 +11,21 @@ import org.jspecify.annotations.Nullable;
 /** The iterator of every view. Like a {@code TreeMap}'s, it fails once another way has added or removed a key. */
 final class Cursor<T> implements Iterator<T> {
     private final Entries entries;
-    private final PersistentMap<Key, Cell> keys;
-    private final Function<Node<Key, Cell>, T> element;
-    private final int start;
-
-    /** Null if the cursor descends. */
-    private final @Nullable Iterator<Node<Key, Cell>> ascending;
+    private final Function<Node, T> element;
+    private final Iterator<Node> nodes;
 
     private int left;
     private int modifications;
-    private @Nullable Key last;
+    private @Nullable Node last;
 
-    Cursor(Entries entries, Range range, boolean descending, Function<Node<Key, Cell>, T> element) {
+    Cursor(Entries entries, Range range, boolean descending, Function<Node, T> element) {
         this.entries = entries;
-        this.keys = entries.scan();
+        Tree keys = entries.scan();
         this.element = element;
-        this.start = range.start(keys);
+        int start = range.start(keys);
         this.left = range.end(keys) - start;
         this.modifications = entries.modifications();
-        this.ascending =
-                descending || left <= 0 ? null : keys.from(keys.at(start).key()).iterator();
+        this.nodes = keys.iterator(descending ? start + left - 1 : start, descending);
     }
 
     @Override
@@ -47,19 +40,19 @@ final class Cursor<T> implements Iterator<T> {
         }
         requireUnmodified();
         left--;
-        Node<Key, Cell> node = ascending != null ? ascending.next() : keys.at(start + left);
-        last = node.key();
+        Node node = nodes.next();
+        last = node;
         return element.apply(node);
     }
 
     @Override
     public void remove() {
-        Key key = last;
-        if (key == null) {
+        Node node = last;
+        if (node == null) {
             throw new IllegalStateException("Call next before each remove");
         }
         requireUnmodified();
-        entries.remove(key);
+        entries.remove(node.key());
         last = null;
         modifications = entries.modifications();
     }

@@ -2,12 +2,12 @@ package io.zab.record.view;
 
 import io.zab.codec.Loans;
 import io.zab.codec.MapCodec;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.Step;
 import io.zab.record.state.Step.Seen;
+import io.zab.record.state.Tree;
 import io.zab.record.view.RemovedEntries.Removal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,7 +72,7 @@ final class Draft implements Entries {
     private final Map<Key, Slot> slots = new LinkedHashMap<>();
 
     /** The present keys, once the function has needed them all. */
-    private @Nullable PersistentMap<Key, Cell> keys;
+    private @Nullable Tree keys;
 
     private @Nullable Loans<Key> loans;
 
@@ -203,20 +203,20 @@ final class Draft implements Entries {
     }
 
     @Override
-    public synchronized PersistentMap<Key, Cell> appliedKeys() {
+    public synchronized Tree appliedKeys() {
         requireOpen();
         return source.appliedEntries(map);
     }
 
     @Override
-    public synchronized PersistentMap<Key, Cell> scan() {
+    public synchronized Tree scan() {
         requireOpen();
         scanned |= !cleared;
         return keys();
     }
 
-    private PersistentMap<Key, Cell> keys() {
-        PersistentMap<Key, Cell> all = keys;
+    private Tree keys() {
+        Tree all = keys;
         if (all == null) {
             all = source.entries(map);
             for (Map.Entry<Key, Slot> entry : slots.entrySet()) {
@@ -231,7 +231,7 @@ final class Draft implements Entries {
     }
 
     @Override
-    public synchronized Object valueOf(PersistentMap.Node<Key, Cell> entry) {
+    public synchronized Object valueOf(Tree.Node entry) {
         requireOpen();
         boolean mutable = codec.hasMutableValues();
         if (((mutable && allowance >= 0) || slots.containsKey(entry.key()))
@@ -332,7 +332,7 @@ final class Draft implements Entries {
             slot.stored = null;
             vacate(key, slot);
         });
-        keys = PersistentMap.empty();
+        keys = Tree.empty();
     }
 
     @Override

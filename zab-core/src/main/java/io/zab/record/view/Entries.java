@@ -1,9 +1,8 @@
 package io.zab.record.view;
 
 import io.zab.codec.MapCodec;
-import io.zab.collect.PersistentMap;
-import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
 import org.jspecify.annotations.Nullable;
 
 /** The contents of one map, as all its views share them. Each method that reveals something notes that read. */
@@ -16,13 +15,13 @@ sealed interface Entries permits Draft, Frozen {
     Object get(Key key);
 
     /** Returns all keys. Only {@link #valueOf} gives their values. */
-    PersistentMap<Key, Cell> scan();
+    Tree scan();
 
     /** Returns the value of an entry of a {@link #scan} whose key is still present. */
-    Object valueOf(PersistentMap.Node<Key, Cell> entry);
+    Object valueOf(Tree.Node entry);
 
     /** Returns the keys of an applied state, without the later writes. It notes no read, so check each with {@link #contains}. */
-    PersistentMap<Key, Cell> appliedKeys();
+    Tree appliedKeys();
 
     /** Announces an iterator whose entries the function may keep. Returns the {@code since} of those entries. */
     int beginEntries();

@@ -3,8 +3,8 @@ package io.zab.record.view;
 import io.zab.codec.KeyPattern;
 import io.zab.codec.KeyPattern.Field;
 import io.zab.codec.MapCodec;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class EquivalentKeys {
         KeyPattern pattern = codec.patternOf(key, own.bytes());
         if (!pattern.fields().isEmpty()) {
             // Another node may add any scale meanwhile, but all use the offset that the zone has now.
-            PersistentMap<Key, ?> keys = pattern.hasScales() ? entries.scan() : entries.appliedKeys();
+            Tree keys = pattern.hasScales() ? entries.scan() : entries.appliedKeys();
             if (find(keys, pattern.fields(), own.bytes(), entries::contains) instanceof Key equal) {
                 return equal;
             } else if (toAdd) {
@@ -47,8 +47,7 @@ final class EquivalentKeys {
                 : own;
     }
 
-    private static @Nullable Key find(
-            PersistentMap<Key, ?> keys, List<Field> fields, byte[] bytes, Predicate<Key> isPresent) {
+    private static @Nullable Key find(Tree keys, List<Field> fields, byte[] bytes, Predicate<Key> isPresent) {
         if (fields.isEmpty()) {
             Key key = new Key(bytes);
             return keys.get(key) != null && isPresent.test(key) ? key : null;
@@ -62,7 +61,7 @@ final class EquivalentKeys {
     }
 
     /** Returns a key once with each value that a field has in the stored keys that begin as it does. */
-    private static List<byte[]> variantsOf(PersistentMap<Key, ?> keys, byte[] bytes, Field field) {
+    private static List<byte[]> variantsOf(Tree keys, byte[] bytes, Field field) {
         List<byte[]> variants = new ArrayList<>();
         byte[] lowest = Arrays.copyOf(bytes, field.end());
         for (long next = 0; next < 1L << Integer.SIZE; ) {
@@ -80,7 +79,7 @@ final class EquivalentKeys {
     }
 
     /** Returns the first key from {@code lowest} on, if both begin with the same {@code shared} bytes. */
-    private static byte @Nullable [] ceiling(PersistentMap<Key, ?> keys, byte[] lowest, int shared) {
+    private static byte @Nullable [] ceiling(Tree keys, byte[] lowest, int shared) {
         int index = keys.countBelow(new Key(lowest), false);
         byte[] found = index < keys.size() ? keys.at(index).key().bytes() : null;
         return found != null && found.length >= shared && Arrays.equals(found, 0, shared, lowest, 0, shared)
@@ -89,7 +88,7 @@ final class EquivalentKeys {
     }
 
     /** A scale precedes the later components in a key's bytes, so it would take their place in the order. */
-    private static void requireSameScales(MapCodec codec, PersistentMap<Key, ?> keys, KeyPattern pattern) {
+    private static void requireSameScales(MapCodec codec, Tree keys, KeyPattern pattern) {
         byte[] bytes = pattern.bytes();
         for (Field field : pattern.fields()) {
             List<byte[]> stored = field.isScale() ? variantsOf(keys, bytes, field) : List.of();
@@ -102,8 +101,8 @@ final class EquivalentKeys {
         }
     }
 
-    /** Like {@link PersistentMap#countBelow}, but equal keys count as equal. */
-    static int countBelow(PersistentMap<Key, ?> keys, KeyPattern bound, boolean inclusive) {
+    /** Like {@link Tree#countBelow}, but equal keys count as equal. */
+    static int countBelow(Tree keys, KeyPattern bound, boolean inclusive) {
         KeyPattern aligned = bound.hasOffsets() ? bound.withOffsetsOf(align(keys, bound)) : bound;
         if (aligned.fields().isEmpty()) {
             return keys.countBelow(new Key(aligned.bytes()), inclusive);
@@ -123,7 +122,7 @@ final class EquivalentKeys {
     }
 
     /** Returns a bound with the offsets of the equal key, or else with those of the keys at its instants in its zones. */
-    private static byte[] align(PersistentMap<Key, ?> keys, KeyPattern bound) {
+    private static byte[] align(Tree keys, KeyPattern bound) {
         byte[] bytes = bound.bytes();
         if (keys.get(new Key(bytes)) != null) {
             return bytes;

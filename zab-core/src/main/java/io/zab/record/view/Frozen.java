@@ -1,13 +1,13 @@
 package io.zab.record.view;
 
 import io.zab.codec.MapCodec;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
 import org.jspecify.annotations.Nullable;
 
 /** A map that never changes. It decodes a value for each read, so any threads may share it. */
-record Frozen(int map, MapCodec codec, PersistentMap<Key, Cell> entries, ReadObserver observer) implements Entries {
+record Frozen(int map, MapCodec codec, Tree entries, ReadObserver observer) implements Entries {
     private @Nullable Cell find(Key key) {
         observer.onKey(map, key);
         return entries.get(key);
@@ -25,18 +25,18 @@ record Frozen(int map, MapCodec codec, PersistentMap<Key, Cell> entries, ReadObs
     }
 
     @Override
-    public PersistentMap<Key, Cell> scan() {
+    public Tree scan() {
         observer.onScan(map);
         return entries;
     }
 
     @Override
-    public Object valueOf(PersistentMap.Node<Key, Cell> entry) {
+    public Object valueOf(Tree.Node entry) {
         return codec.decodeValue(entry.value().value(), false);
     }
 
     @Override
-    public PersistentMap<Key, Cell> appliedKeys() {
+    public Tree appliedKeys() {
         return entries;
     }
 

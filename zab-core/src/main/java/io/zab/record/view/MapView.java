@@ -1,9 +1,8 @@
 package io.zab.record.view;
 
-import io.zab.collect.PersistentMap;
-import io.zab.collect.PersistentMap.Node;
-import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
+import io.zab.record.state.Tree.Node;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.ConcurrentModificationException;
@@ -50,7 +49,7 @@ sealed class MapView extends AbstractMap<Object, Object> permits SortedMapView {
                 : own;
     }
 
-    Object decode(Node<Key, Cell> node) {
+    Object decode(Node node) {
         return entries.codec().decodeKey(node.key().bytes());
     }
 
@@ -150,7 +149,7 @@ sealed class MapView extends AbstractMap<Object, Object> permits SortedMapView {
 
     @Override
     public int size() {
-        PersistentMap<Key, Cell> keys = entries.scan();
+        Tree keys = entries.scan();
         return Math.max(0, range.end(keys) - range.start(keys));
     }
 
@@ -165,7 +164,7 @@ sealed class MapView extends AbstractMap<Object, Object> permits SortedMapView {
         }
     }
 
-    <T> Iterator<T> cursor(Function<Node<Key, Cell>, T> element) {
+    <T> Iterator<T> cursor(Function<Node, T> element) {
         return new Cursor<>(entries, range, descending, element);
     }
 

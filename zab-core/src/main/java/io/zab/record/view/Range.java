@@ -1,8 +1,8 @@
 package io.zab.record.view;
 
 import io.zab.codec.KeyPattern;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
 import org.jspecify.annotations.Nullable;
 
 /** The bounds of a view, in ascending order. A null bound is none. */
@@ -40,12 +40,12 @@ record Range(@Nullable Bound low, @Nullable Bound high) {
     }
 
     /** Returns the index of the first key in this range. */
-    int start(PersistentMap<Key, ?> keys) {
+    int start(Tree keys) {
         return low == null ? 0 : EquivalentKeys.countBelow(keys, low.key(), !low.inclusive());
     }
 
     /** Returns the index after the last key in this range. It is below the start if equal bounds exclude a key. */
-    int end(PersistentMap<Key, ?> keys) {
+    int end(Tree keys) {
         return high == null ? keys.size() : EquivalentKeys.countBelow(keys, high.key(), high.inclusive());
     }
 }

@@ -1,8 +1,6 @@
 package io.zab.record.view;
 
-import io.zab.collect.PersistentMap.Node;
-import io.zab.record.state.Cell;
-import io.zab.record.state.Key;
+import io.zab.record.state.Tree.Node;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableSet;
@@ -23,7 +21,7 @@ final class SortedKeySetView extends KeySetView implements NavigableSet<Object> 
         return NavigableSet.super.spliterator();
     }
 
-    private @Nullable Object poll(@Nullable Node<Key, Cell> node) {
+    private @Nullable Object poll(@Nullable Node node) {
         map.entries().requireWritable();
         if (node == null) {
             return null;

@@ -1,10 +1,8 @@
 package io.zab.record.view;
 
 import io.zab.codec.KeyPattern;
-import io.zab.collect.PersistentMap;
-import io.zab.collect.PersistentMap.Node;
-import io.zab.record.state.Cell;
-import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
+import io.zab.record.state.Tree.Node;
 import io.zab.record.view.Range.Bound;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,15 +47,15 @@ final class SortedMapView extends MapView implements NavigableMap<Object, Object
 
     /** Returns the first or last entry in this view's order. */
     @Nullable
-    Node<Key, Cell> end(boolean first) {
-        PersistentMap<Key, Cell> keys = entries.scan();
+    Node end(boolean first) {
+        Tree keys = entries.scan();
         return outermost(keys, range.start(keys), range.end(keys), first != descending);
     }
 
     /** Returns the nearest entry after or before a key in this view's order. */
-    private @Nullable Node<Key, Cell> nearest(Object key, boolean after, boolean inclusive) {
+    private @Nullable Node nearest(Object key, boolean after, boolean inclusive) {
         KeyPattern bound = patternOf(key);
-        PersistentMap<Key, Cell> keys = entries.scan();
+        Tree keys = entries.scan();
         int start = range.start(keys);
         int end = range.end(keys);
         return after != descending
@@ -65,27 +63,26 @@ final class SortedMapView extends MapView implements NavigableMap<Object, Object
                 : outermost(keys, start, Math.min(end, EquivalentKeys.countBelow(keys, bound, inclusive)), false);
     }
 
-    private static @Nullable Node<Key, Cell> outermost(
-            PersistentMap<Key, Cell> keys, int start, int end, boolean lowest) {
+    private static @Nullable Node outermost(Tree keys, int start, int end, boolean lowest) {
         return start >= end ? null : keys.at(lowest ? start : end - 1);
     }
 
-    private @Nullable Object keyOf(@Nullable Node<Key, Cell> node) {
+    private @Nullable Object keyOf(@Nullable Node node) {
         return node == null ? null : decode(node);
     }
 
-    private Map.@Nullable Entry<Object, Object> entryOf(@Nullable Node<Key, Cell> node) {
+    private Map.@Nullable Entry<Object, Object> entryOf(@Nullable Node node) {
         return node == null ? null : new SimpleImmutableEntry<>(decode(node), entries.valueOf(node));
     }
 
-    private Object existing(@Nullable Node<Key, Cell> node) {
+    private Object existing(@Nullable Node node) {
         if (node == null) {
             throw new NoSuchElementException(entries.codec().name() + " or its view is empty");
         }
         return decode(node);
     }
 
-    private Map.@Nullable Entry<Object, Object> poll(@Nullable Node<Key, Cell> node) {
+    private Map.@Nullable Entry<Object, Object> poll(@Nullable Node node) {
         entries.requireWritable();
         Map.Entry<Object, Object> entry = entryOf(node);
         if (node != null) {

@@ -1,8 +1,7 @@
 package io.zab.record.view;
 
-import io.zab.collect.PersistentMap;
-import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
 import org.jspecify.annotations.Nullable;
 
 /** The maps that a function begins with. */
@@ -10,10 +9,10 @@ public interface Source {
     byte @Nullable [] find(int map, Key key);
 
     /** Returns a whole map, which can cost more than finding a few keys. The revisions of its cells have no meaning. */
-    PersistentMap<Key, Cell> entries(int map);
+    Tree entries(int map);
 
     /** Returns a whole map without the writes that are not applied yet, if that costs less. */
-    default PersistentMap<Key, Cell> appliedEntries(int map) {
+    default Tree appliedEntries(int map) {
         return entries(map);
     }
 }

@@ -3,10 +3,6 @@ package io.zab.record.view;
 import io.zab.PayloadTooLargeException;
 import io.zab.codec.KeptHeap;
 import io.zab.codec.RecordSchema;
-import io.zab.collect.PersistentMap;
-import io.zab.record.state.Cell;
-import io.zab.record.state.EntryCost;
-import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,13 +38,11 @@ public final class Workspace<S> {
         }
     }
 
-    /** Returns the heap that the record takes. It visits every entry. */
+    /** Returns the heap that the record takes. */
     static long bytesOf(RecordSchema<?> schema, Source source) {
         long bytes = 0;
         for (int map = 0; map < schema.maps().size(); map++) {
-            for (PersistentMap.Node<Key, Cell> entry : source.appliedEntries(map)) {
-                bytes += EntryCost.of(entry.key(), entry.value().value());
-            }
+            bytes += source.appliedEntries(map).heapBytes();
         }
         return bytes;
     }

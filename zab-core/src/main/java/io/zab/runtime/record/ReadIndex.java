@@ -2,6 +2,7 @@ package io.zab.runtime.record;
 
 import io.zab.record.state.Key;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Tree;
 import io.zab.record.view.ReadObserver;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,10 +89,10 @@ final class ReadIndex<W> {
         Set<W> affected = new LinkedHashSet<>();
         for (int map : maps.keySet()) {
             boolean changed = false;
-            for (Key key :
-                    before.table(map).entries().differences(after.table(map).entries())) {
+            Tree old = before.table(map).entries();
+            for (Tree.Difference difference : old.differences(after.table(map).entries(), null, null)) {
                 changed = true;
-                affected.addAll(byTarget.getOrDefault(new Target(map, key), Set.of()));
+                affected.addAll(byTarget.getOrDefault(new Target(map, difference.key()), Set.of()));
             }
             if (changed) {
                 affected.addAll(byTarget.getOrDefault(new Target(map, null), Set.of()));

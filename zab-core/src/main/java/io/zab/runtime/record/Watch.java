@@ -1,10 +1,10 @@
 package io.zab.runtime.record;
 
 import io.zab.codec.MapCodec;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Tree;
 import io.zab.record.view.Views.Selection;
 import java.util.Arrays;
 import java.util.Optional;
@@ -16,7 +16,7 @@ final class Watch {
     private final MapCodec codec;
     private final Selection selection;
     private final BiConsumer<Object, Optional<Object>> listener;
-    private PersistentMap<Key, Cell> reported = PersistentMap.empty();
+    private Tree reported = Tree.empty();
     private volatile boolean closed;
 
     Watch(MapCodec codec, Selection selection, BiConsumer<Object, Optional<Object>> listener) {
@@ -35,14 +35,15 @@ final class Watch {
 
     /** Reports the changes since the last call, in the order of their keys. {@code caller} runs each call of the listener. */
     void report(RecordState head, Consumer<Runnable> caller) {
-        PersistentMap<Key, Cell> before = reported;
+        Tree before = reported;
         reported = head.table(selection.map()).entries();
-        for (Key key : before.differences(reported)) {
+        for (Tree.Difference difference : before.differences(reported, null, null)) {
+            Key key = difference.key();
             if (closed) {
                 return;
             } else if (selection.range().test(key)) {
-                Cell old = before.get(key);
-                Cell now = reported.get(key);
+                Cell old = difference.before();
+                Cell now = difference.after();
                 if (old == null || now == null || !Arrays.equals(old.value(), now.value())) {
                     caller.accept(() -> listener.accept(
                             codec.decodeKey(key.bytes()),

@@ -2,11 +2,11 @@ package io.zab.record.view;
 
 import io.zab.codec.KeptHeap;
 import io.zab.codec.RecordSchema;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.Step;
+import io.zab.record.state.Tree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /** The stored bytes of a record, with its updates and reads, but without a node. */
 final class StoredRecord<S> implements Source {
     private final RecordSchema<S> schema;
-    private final List<PersistentMap<Key, Cell>> maps;
+    private final List<Tree> maps;
 
     int activeVersion = Integer.MAX_VALUE;
     int bytesMax = 1 << 20;
@@ -24,7 +24,7 @@ final class StoredRecord<S> implements Source {
 
     StoredRecord(Class<S> type) {
         this.schema = RecordSchema.of(type);
-        this.maps = new ArrayList<>(Collections.nCopies(schema.maps().size(), PersistentMap.empty()));
+        this.maps = new ArrayList<>(Collections.nCopies(schema.maps().size(), Tree.empty()));
     }
 
     /** Returns a copy of the bytes, as another release sees them. */
@@ -53,7 +53,7 @@ final class StoredRecord<S> implements Source {
     }
 
     private void apply(Part part) {
-        PersistentMap<Key, Cell> entries = part.cleared() ? PersistentMap.empty() : maps.get(part.map());
+        Tree entries = part.cleared() ? Tree.empty() : maps.get(part.map());
         for (Step step : part.steps()) {
             if (step.writes()) {
                 entries = step.value() == null
@@ -83,7 +83,7 @@ final class StoredRecord<S> implements Source {
     }
 
     @Override
-    public PersistentMap<Key, Cell> entries(int map) {
+    public Tree entries(int map) {
         return maps.get(map);
     }
 }

@@ -13,9 +13,9 @@ import com.google.common.collect.testing.features.MapFeature;
 import io.zab.codec.KeptHeap;
 import io.zab.codec.MapCodec;
 import io.zab.codec.RecordSchema;
-import io.zab.collect.PersistentMap;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
+import io.zab.record.state.Tree;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -115,9 +115,9 @@ class ViewConformanceTest {
         return elements.stream().map(element -> Map.entry(element, "")).toList();
     }
 
-    private static PersistentMap<Key, Cell> stored(int map, List<Map.Entry<String, String>> entries) {
+    private static Tree stored(int map, List<Map.Entry<String, String>> entries) {
         MapCodec codec = CODECS.get(map);
-        PersistentMap<Key, Cell> tree = PersistentMap.empty();
+        Tree tree = Tree.empty();
         for (Map.Entry<String, String> entry : entries) {
             tree = tree.put(
                     new Key(codec.encodeKey(entry.getKey())), new Cell(1, codec.encodeValue(entry.getValue(), 1000)));
@@ -126,7 +126,7 @@ class ViewConformanceTest {
     }
 
     private static <T> T draft(int map, List<Map.Entry<String, String>> entries) {
-        PersistentMap<Key, Cell> tree = stored(map, entries);
+        Tree tree = stored(map, entries);
         Source source = new Source() {
             @Override
             public byte[] find(int ignored, Key key) {
@@ -134,7 +134,7 @@ class ViewConformanceTest {
             }
 
             @Override
-            public PersistentMap<Key, Cell> entries(int ignored) {
+            public Tree entries(int ignored) {
                 return tree;
             }
         };

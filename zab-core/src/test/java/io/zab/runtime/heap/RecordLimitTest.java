@@ -11,6 +11,7 @@ import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.Note;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Table;
+import io.zab.record.state.Tree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +48,7 @@ class RecordLimitTest {
     }
 
     private static RecordState stateOf(long mib, long paddingMib) {
-        Table table = new Table(PersistentMap.empty(), 1, 0, mib * MIB, paddingMib * MIB);
+        Table table = new Table(Tree.empty(), 1, 0, mib * MIB, paddingMib * MIB);
         return new RecordState(1, List.of(table), PersistentMap.empty(), RecordState.EMPTY.turns());
     }
 
