@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class Mount<C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final int APPLICATION_ID_MAX = 255;
-    private static final int LIBRARY_ID_MAX = 65_534;
+    private static final int LIBRARY_ID_MAX = 65_533;
     private static final MountListener NO_LISTENER = new MountListener() {};
 
     private final int id;
@@ -106,7 +106,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
      * Creates a mount for a library that needs the node's events and its {@link MountHost}. The other parameters are
      * those of {@link #of}.
      *
-     * @param id 1 to 65534; the ids above 255 are reserved for zab's own modules
+     * @param id 1 to 65533; the ids above 255 are reserved for zab's own modules
      * @throws IllegalArgumentException if the id, name or version is invalid
      */
     public static <C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> Mount<C, R, S> withListener(

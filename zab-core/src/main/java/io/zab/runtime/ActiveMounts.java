@@ -23,6 +23,7 @@ final class ActiveMounts {
     private final long firstActivationNanos;
     private volatile boolean isNewCluster;
     private final Map<Integer, Integer> activeVersions = new ConcurrentHashMap<>();
+    private volatile boolean hasRecordFormat;
     private volatile @Nullable String missing;
     private volatile boolean stopped;
 
@@ -36,6 +37,10 @@ final class ActiveMounts {
     }
 
     void publish(MountVersion active) {
+        if (active.isRecordFormat()) {
+            hasRecordFormat = true;
+            return;
+        }
         if (board.firstReadyNanos() == null) {
             isNewCluster = false; // The voters have activated a mount without this node.
         }
@@ -51,6 +56,10 @@ final class ActiveMounts {
     void stop() {
         stopped = true;
         board.publishChange();
+    }
+
+    boolean hasRecordFormat() {
+        return hasRecordFormat;
     }
 
     int activeVersion(int id) {

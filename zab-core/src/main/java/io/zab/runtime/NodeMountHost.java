@@ -133,6 +133,11 @@ final class NodeMountHost implements RecordHost, SharedHeap.Owner {
     }
 
     @Override
+    public boolean isFormat2Active() {
+        return driver.active().hasRecordFormat();
+    }
+
+    @Override
     public Zxid restoredFrom() {
         return driver.restoredFrom();
     }

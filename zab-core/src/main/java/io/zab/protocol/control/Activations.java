@@ -40,12 +40,14 @@ final class Activations {
     /** Whether each automatic version is active or held back. */
     private boolean settled;
 
+    private boolean hasMetOlderObserver;
+
     Activations(ControlSettings settings, ControlEffects effects, long now) {
         this.self = settings.self();
         this.effects = effects;
         this.automatic = new MountActivation(
                 settings.listed(),
-                settings.mounts().stream()
+                settings.activatable().stream()
                         .map(ControlSettings.Mounted::automatic)
                         .toList());
         // Otherwise a new cluster would pass through version 1, and might hold the next one back.
@@ -84,6 +86,11 @@ final class Activations {
         return now - reconnectedAtNanos >= 0;
     }
 
+    /** Whether an observer has replied that it does not know the records' format. */
+    boolean hasMetOlderObserver() {
+        return hasMetOlderObserver;
+    }
+
     boolean hasRegistered(PeerId peer) {
         return registered.get(peer.value());
     }
@@ -98,11 +105,16 @@ final class Activations {
 
     void onLinkDown(PeerId peer) {
         linkedAtNanos.remove(peer);
+        automatic.onLinkDown(peer);
     }
 
     void onAnnouncement(PeerId peer, Announcement.OfMount announcement) {
         requests.onAnnouncement(peer, announcement);
-        automatic.onAnnouncement(peer, announcement.mount());
+        MountVersion theirs = announcement.mount();
+        hasMetOlderObserver |= theirs.isRecordFormat() && theirs.version() == MountVersion.SKIPS;
+        if (!theirs.isRecordFormat() || peer.equals(self) || linkedAtNanos.containsKey(peer)) {
+            automatic.onAnnouncement(peer, theirs);
+        }
         publishPending();
     }
 
@@ -143,7 +155,7 @@ final class Activations {
         }
         if (now - warnAtNanos >= 0) {
             warnAtNanos = now + 6 * WARN_AFTER_NANOS;
-            automatic.pending().forEach(mount -> effects.warn(describeMissing(mount.id(), mount.version())));
+            awaitedMounts().forEach(mount -> effects.warn(describeMissing(mount.id(), mount.version())));
         }
     }
 
@@ -188,9 +200,16 @@ final class Activations {
                         members.voters().contains(peer) || members.observers().contains(peer));
     }
 
+    /** The records work without their new format, so no start waits for it, and a rollout is no reason for a warning. */
+    private List<MountVersion> awaitedMounts() {
+        return automatic.pending().stream()
+                .filter(mount -> !mount.isRecordFormat())
+                .toList();
+    }
+
     private void publishPending() {
-        List<MountVersion> pending = automatic.pending();
-        settled = pending.stream().allMatch(mount -> held.containsKey(mount.id()));
+        settled = automatic.pending().stream().allMatch(mount -> held.containsKey(mount.id()));
+        List<MountVersion> pending = awaitedMounts();
         effects.mountsPending(
                 pending.isEmpty()
                         ? null

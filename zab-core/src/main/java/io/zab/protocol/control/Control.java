@@ -213,6 +213,9 @@ public final class Control {
         candidates.onAnnouncement(peer, announcement);
         if (announcement instanceof Announcement.OfMount theirs) {
             activations.onAnnouncement(peer, theirs);
+            if (theirs.mount().isRecordFormat()) {
+                upgrades.recheck(now);
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,13 @@ public record ControlSettings(
         @Nullable Boolean holdUpgrades,
         int followersMax) {
     /** The version of a mount that the node runs, and the highest one that becomes active without a request. */
-    public record Mounted(MountVersion own, MountVersion automatic) {
+    public record Mounted(MountVersion own, MountVersion automatic, boolean isRecord) {
+        static final Mounted RECORD_FORMAT = new Mounted(MountVersion.RECORD_FORMAT, MountVersion.RECORD_FORMAT);
+
+        public Mounted(MountVersion own, MountVersion automatic) {
+            this(own, automatic, false);
+        }
+
         /** Whether it is one of zab's own mounts, whose version rises with the library. */
         boolean isZabs() {
             return own.id() > 255;
@@ -35,6 +42,14 @@ public record ControlSettings(
         public boolean needsRequest() {
             return automatic.version() < own.version();
         }
+    }
+
+    /** Returns all that this node wants to activate. Without a record, it has no use for the records' format. */
+    List<Mounted> activatable() {
+        return mounts.stream().anyMatch(Mounted::isRecord)
+                ? Stream.concat(mounts.stream(), Stream.of(Mounted.RECORD_FORMAT))
+                        .toList()
+                : mounts;
     }
 
     boolean listens() {

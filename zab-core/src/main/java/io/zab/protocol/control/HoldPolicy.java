@@ -71,14 +71,24 @@ final class HoldPolicy {
         if (votes && settings.requestedPayloadBytes() > payloadBytes) {
             addPayloadStep(steps, members, finishing);
         }
-        for (ControlSettings.Mounted mount : settings.mounts()) {
+        for (ControlSettings.Mounted mount : settings.activatable()) {
             if (votes && active(mount) < mount.own().version()) {
-                boolean founding = founded.contains(mount)
-                        && active(mount) <= mount.automatic().version();
+                boolean founding = mount.own().isRecordFormat()
+                        ? foundsRecords(founded)
+                        : founded.contains(mount)
+                                && active(mount) <= mount.automatic().version();
                 steps.add(mountStep(mount, members, founding || finishing));
             }
         }
         return steps;
+    }
+
+    /** A cluster's first records start with the newest format, unless a node of an older zab takes part. */
+    private boolean foundsRecords(List<ControlSettings.Mounted> first) {
+        return !activations.hasMetOlderObserver()
+                && settings.mounts().stream()
+                        .filter(ControlSettings.Mounted::isRecord)
+                        .allMatch(first::contains);
     }
 
     private UpgradeStep mountStep(ControlSettings.Mounted mount, PeerMembers members, boolean released) {

@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ import java.util.TreeMap;
  * replicated state, so a node repeats its own until its version is active. A peer's registration record erases its
  * announcements, because its new process may run other code. A connected observer holds up an activation until it
  * has replied that it runs the version or skips the mount.
+ *
+ * <p><b>Invariant (rule C17):</b> {@link MountVersion#RECORD_FORMAT} is proposed only while every voter is connected, and it and
+ * every connected observer have announced the format. An observer that would skip it runs an older zab, and has not consented.
  */
 final class MountActivation {
     static final long REPEAT_NANOS = 1_000_000_000;
@@ -42,7 +46,10 @@ final class MountActivation {
         }
     }
 
-    private final Map<Integer, Progress> mounts = new TreeMap<>();
+    /** The records' format comes first, so that a new cluster has it before any record takes a write. */
+    private final Map<Integer, Progress> mounts =
+            new TreeMap<>(Comparator.comparingInt(id -> id == MountVersion.RECORD_FORMAT.id() ? -1 : id));
+
     private List<PeerId> voters;
     private List<PeerId> observers = List.of();
 
@@ -78,7 +85,7 @@ final class MountActivation {
         if (version == null) {
             return 0;
         }
-        return version == MountVersion.SKIPS ? Integer.MAX_VALUE : version;
+        return version == MountVersion.SKIPS && !mount.own.isRecordFormat() ? Integer.MAX_VALUE : version;
     }
 
     void onAnnouncement(PeerId peer, MountVersion announced) {
@@ -90,6 +97,14 @@ final class MountActivation {
 
     void onRegistration(PeerId peer) {
         mounts.values().forEach(mount -> mount.announced.remove(peer));
+    }
+
+    /** The peer may be down in order to go back to an older zab. */
+    void onLinkDown(PeerId peer) {
+        Progress format = mounts.get(MountVersion.RECORD_FORMAT.id());
+        if (format != null) {
+            format.announced.remove(peer);
+        }
     }
 
     /** Forgets all announcements, because the snapshot may cover registration records that would have erased them. */
@@ -164,9 +179,12 @@ final class MountActivation {
                     + " have not announced it, and might stop. Upgrade their application and zab, or stop them."
                     + " An observer that is not ready cannot announce it, and its status says why";
         }
+        String remedy = mount.own.isRecordFormat()
+                ? "Every voter must be running, and upgraded to this release of zab"
+                : "Every voting node must run with it once";
         return "version " + version + " of " + mount.own.label() + " is not active yet: "
                 + (missing.isEmpty()
                         ? "its activation has not been committed"
-                        : "peers " + missing + " have not announced it. Every voting node must run with it once");
+                        : "peers " + missing + " have not announced it. " + remedy);
     }
 }

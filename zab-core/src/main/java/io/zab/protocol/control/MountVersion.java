@@ -26,6 +26,13 @@ public record MountVersion(int id, String name, int version) {
     /** The mount id of activation records. */
     public static final int ACTIVATION_MOUNT = 65_535;
 
+    /**
+     * The step after which the records may write format 2 of their commands (rule C17). It has no state machine, and every node
+     * and offline replay knows it. Only an older release shows the name, when it refuses the step.
+     */
+    public static final MountVersion RECORD_FORMAT =
+            new MountVersion(65_534, "record format; needs zab 0.19.0 or later", 2);
+
     /** The version with which an observer replies that it lacks a mount and will skip its records. */
     public static final int SKIPS = 0;
 
@@ -58,6 +65,10 @@ public record MountVersion(int id, String name, int version) {
         return id == other.id && name.equals(other.name);
     }
 
+    public boolean isRecordFormat() {
+        return id == RECORD_FORMAT.id;
+    }
+
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
@@ -75,6 +86,6 @@ public record MountVersion(int id, String name, int version) {
     }
 
     public String label() {
-        return "mount " + id + " (\"" + name + "\")";
+        return isRecordFormat() ? "the records' command format" : "mount " + id + " (\"" + name + "\")";
     }
 }

@@ -167,7 +167,8 @@ final class Upgrades {
         for (UpgradeStep step : pending) {
             steps.put(step.mount(), step);
             if (step.mount() == UpgradeStep.PAYLOAD
-                    || settings.mounts().stream().anyMatch(mount -> mount.own().id() == step.mount())) {
+                    || settings.activatable().stream()
+                            .anyMatch(mount -> mount.own().id() == step.mount())) {
                 request.seen().put(step.mount(), step);
             }
         }

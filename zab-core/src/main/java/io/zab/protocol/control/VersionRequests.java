@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,10 @@ final class VersionRequests {
     }
 
     private final Map<Integer, Entry> entries = new TreeMap<>();
-    private final Map<Integer, MountVersion> unanswered = new TreeMap<>();
+
+    /** In the order of the requests, which is the order in which the leader wants to activate the mounts. */
+    private final Map<Integer, MountVersion> unanswered = new LinkedHashMap<>();
+
     private final ControlSettings settings;
 
     VersionRequests(ControlSettings settings) {
@@ -71,6 +75,9 @@ final class VersionRequests {
     }
 
     private Announcement replyTo(MountVersion wanted) {
+        if (wanted.isRecordFormat()) {
+            return new Announcement.Reply(MountVersion.RECORD_FORMAT, List.of()); // Also without a record.
+        }
         MountVersion own = settings.mounts().stream()
                 .map(ControlSettings.Mounted::own)
                 .filter(wanted::isSameMount)

@@ -36,7 +36,11 @@ public final class MountLoader {
         this.mount = mount;
         this.onDisk = OnDiskMachine.among(null, List.of(mount));
         UnnamedMachine none = new UnnamedMachine(null, false, new SkippedState(() -> true, _ -> {}));
-        this.machines = new MountTable(List.of(mount), none, active -> activeVersion = active.version());
+        this.machines = new MountTable(List.of(mount), none, active -> {
+            if (active.id() == mount.id()) {
+                activeVersion = active.version();
+            }
+        });
         this.replay = new OfflineReplay(machines, (_, thrown, _) -> explain(thrown));
     }
 

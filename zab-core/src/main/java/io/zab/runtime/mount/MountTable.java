@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * the machines' snapshots. Confined to the apply thread.
  *
  * <p>A snapshot of format 1 is the bytes of the {@link UnnamedMachine}. Format 2 is a 32-bit count, then a
- * {@link MountVersion} and a {@link SnapshotSection} for each state machine that has data, and then a {@link SnapshotEnd}.
+ * {@link MountVersion} and a {@link SnapshotSection} for each state machine that has data, an empty section for an active
+ * {@link MountVersion#RECORD_FORMAT}, and then a {@link SnapshotEnd}.
  * Format 3 is a {@link SkippedState} followed by format 2. Format 4 is a {@link DeferredReplay}. Format 5 is a {@link Checkpoint}.
  */
 public final class MountTable {
@@ -254,8 +255,12 @@ public final class MountTable {
         return skipped;
     }
 
-    /** Returns null if this node skips the mount. A lower version stops any node, because its users would see stale state. */
+    /** Returns null if this node has no state machine for it. A lower version stops any node, because its users would see stale state. */
     private @Nullable MountSpec activate(MountVersion wanted) {
+        if (wanted.isRecordFormat()) {
+            activateRecordFormat(wanted);
+            return null;
+        }
         MountSpec mount = mounts.get(wanted.id());
         String uses = "the cluster uses version " + wanted.version() + " of " + wanted.label() + ", but this node ";
         if (mount == null) {
@@ -280,6 +285,20 @@ public final class MountTable {
             onActive.accept(wanted);
         }
         return mount;
+    }
+
+    /** Every format is always decoded, so this step changes no verdict. It only permits the proposers to write the new one. */
+    private void activateRecordFormat(MountVersion wanted) {
+        if (wanted.version() > MountVersion.RECORD_FORMAT.version()) {
+            String what = "version " + wanted.version() + " of " + wanted.label() + ", which needs a later zab";
+            throw new StateMachineFailure(
+                    "the cluster uses " + what + ". This node stops; its data is intact. Upgrade it",
+                    "it has " + what + ". " + LOAD_ADVICE,
+                    new IllegalStateException(what));
+        }
+        if (active.putIfAbsent(wanted.id(), wanted) == null) {
+            onActive.accept(wanted);
+        }
     }
 
     private void requireSameLayout(MountSpec mount, int version) {
@@ -454,14 +473,20 @@ public final class MountTable {
             take.accept(application.section(), application::snapshot);
         }
         for (MountVersion version : active.values()) {
-            take.accept(
-                    version, Objects.requireNonNull(mounts.get(version.id())).machine()::snapshot);
+            if (!version.isRecordFormat()) {
+                take.accept(
+                        version,
+                        Objects.requireNonNull(mounts.get(version.id())).machine()::snapshot);
+            }
         }
         views.replaceAll((version, view) -> {
             Snapshot section =
                     SnapshotSection.framed(version.id() == replaced ? view : watcher.apply(version.id(), view));
             return version.id() == databaseMount ? databasePart.apply(section) : section;
         });
+        if (active.containsKey(MountVersion.RECORD_FORMAT.id())) {
+            views.put(MountVersion.RECORD_FORMAT, SnapshotSection.framed(_ -> {}));
+        }
         Snapshot omitted = skipped.snapshot();
         List<PeerKind> kinds = application.snapshotKinds();
         return out -> {

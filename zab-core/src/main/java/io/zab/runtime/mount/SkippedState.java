@@ -104,6 +104,8 @@ public final class SkippedState {
         return MountVersion.readAll(snapshot).stream()
                 .anyMatch(omitted -> omitted.id() == 0
                         ? kind != MachineKind.NONE && kind != MachineKind.parse(omitted.name())
-                        : mounts.stream().anyMatch(mount -> mount.descriptor().isSameMount(omitted)));
+                        : omitted.isRecordFormat()
+                                || mounts.stream()
+                                        .anyMatch(mount -> mount.descriptor().isSameMount(omitted)));
     }
 }

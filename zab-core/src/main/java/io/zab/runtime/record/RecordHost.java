@@ -21,6 +21,12 @@ public interface RecordHost extends MountHost, FootprintHost {
 
     RequestExceptions exceptions();
 
+    /**
+     * Returns whether the cluster has taken the step after which a command may have format 2 (rule C17). Any thread may call it,
+     * and it never goes back to false.
+     */
+    boolean isFormat2Active();
+
     /** Returns how many requests the node lets wait. */
     int requestsMax();
 
