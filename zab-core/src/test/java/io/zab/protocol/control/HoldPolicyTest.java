@@ -16,9 +16,13 @@ import org.junit.jupiter.api.Test;
 class HoldPolicyTest extends IgnoredEffects implements MachineView {
     private static final int LIMIT = 1 << 20;
     private static final long RECONNECT_NANOS = 3_000_000_000L;
+    private static final MountVersion FORMAT = MountVersion.RECORD_FORMAT;
+    private static final ControlSettings.Mounted RECORD =
+            new ControlSettings.Mounted(new MountVersion(1, "shop", 1), new MountVersion(1, "shop", 1), true);
 
     private final List<Announcement> announced = new ArrayList<>();
     private Control control;
+    private String missing;
 
     @Test
     void voterWithoutMemoryForAnObserverIsNotReadyBeforeThatReconnects() {
@@ -65,6 +69,45 @@ class HoldPolicyTest extends IgnoredEffects implements MachineView {
         control.needVersion(1, 3);
         assertThat(problemAt(1, status(true))).isNull();
         assertThat(announced).contains(new Announcement.Request(newest));
+    }
+
+    @Test
+    void formatOfAnActiveRecordIsHeldForAnAbsentObserver() {
+        start(5, RECORD);
+        control.activated(RECORD.own());
+
+        assertThat(problemAt(0, status(true))).isNull();
+
+        assertThat(announced).doesNotContain(new Announcement.Runs(FORMAT));
+        assertThat(control.describeHold(FORMAT.id())).contains("the records' command format", "has had observers");
+    }
+
+    @Test
+    void formatOfTheFirstRecordIsHeldOnlyOnceAnOlderObserverHasReplied() {
+        start(5, RECORD);
+        assertThat(problemAt(0, status(true, 9))).isNull();
+        assertThat(announced).contains(new Announcement.Runs(FORMAT));
+
+        MountVersion unknown = new MountVersion(FORMAT.id(), FORMAT.name(), MountVersion.SKIPS);
+        control.announced(PeerId.of(9), new Announcement.Reply(unknown, List.of()));
+        assertThat(problemAt(1, status(true))).isNull();
+
+        assertThat(control.describeHold(FORMAT.id())).contains("has had observers");
+    }
+
+    @Test
+    void startDoesNotWaitForTheFormat() {
+        start(5, RECORD);
+        assertThat(missing).contains("mount 1");
+
+        control.activated(RECORD.own());
+
+        assertThat(missing).isNull();
+    }
+
+    @Override
+    public void mountsPending(String reason) {
+        missing = reason;
     }
 
     @Override

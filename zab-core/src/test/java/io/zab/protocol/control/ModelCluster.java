@@ -8,9 +8,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,12 @@ final class ModelCluster {
 
     /** Whether the nodes hold upgrades back, which binds them after the first activation until an operator finishes. */
     boolean holds;
+
+    /** Whether the mount is a record. */
+    boolean hasRecord;
+
+    /** The nodes that start with a zab that lacks the records' format. */
+    final Set<PeerId> olderZab = new TreeSet<>();
 
     boolean founded;
     boolean finishing;

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One process in a {@link ModelCluster}. It drives {@link Control}, and checks rules C1 to C3 and C8 on its effects. */
+/** One process in a {@link ModelCluster}. It drives {@link Control}, and checks rules C1 to C3, C8 and C17 on its effects. */
 final class ModelNode extends IgnoredEffects implements MachineView {
     static final int MOUNT = 1;
 
@@ -57,6 +57,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
     final Control control;
     final ModelReplica replica;
     private final ModelCluster cluster;
+    private final boolean olderZab;
     private final Directory directory;
     private final SortedSet<PeerId> listed;
     private final Map<PeerId, Long> links = new TreeMap<>();
@@ -76,6 +77,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         this.id = id;
         this.version = version;
         this.listed = listed;
+        olderZab = cluster.olderZab.contains(id);
         directory = cluster.directory(id);
         if (!listed.equals(directory.listed)) {
             directory.listed = listed;
@@ -92,7 +94,8 @@ final class ModelNode extends IgnoredEffects implements MachineView {
                 ? List.of()
                 : List.of(new ControlSettings.Mounted(
                         new MountVersion(MOUNT, "m", version),
-                        new MountVersion(MOUNT, "m", Math.min(version, NEWEST - 1))));
+                        new MountVersion(MOUNT, "m", Math.min(version, NEWEST - 1)),
+                        cluster.hasRecord && !olderZab));
         control = new Control(
                 new ControlSettings(id, listed, true, 2, mounts, 0, Control.REPEAT_NANOS, cluster.holds, 0),
                 this,
@@ -211,9 +214,9 @@ final class ModelNode extends IgnoredEffects implements MachineView {
     }
 
     private void applyActivation(MountVersion active, PeerStatus status) {
-        if (version >= active.version()) {
+        if (active.isRecordFormat() ? !olderZab : version >= active.version()) {
             control.activated(active);
-        } else if (version == 0 && Control.maySkip(id, status)) {
+        } else if ((version == 0 || active.isRecordFormat()) && Control.maySkip(id, status)) {
             incomplete = true;
         } else {
             cluster.stop(id);
@@ -240,14 +243,30 @@ final class ModelNode extends IgnoredEffects implements MachineView {
 
     @Override
     public void announce(Announcement announcement) {
-        cluster.propose(this, Type.ANNOUNCEMENT, announcement.encode());
+        Announcement sent = announcement;
+        if (olderZab
+                && announcement instanceof Announcement.Reply reply
+                && reply.mount().isRecordFormat()) {
+            MountVersion own = reply.mount();
+            sent = new Announcement.Reply(new MountVersion(own.id(), own.name(), MountVersion.SKIPS), List.of());
+        }
+        cluster.propose(this, Type.ANNOUNCEMENT, sent.encode());
     }
 
     @Override
     public void activate(MountVersion mount) {
-        cluster.trace(id + " activates version " + mount.version());
+        cluster.trace(id + " activates version " + mount.version() + " of " + mount.label());
+        if (mount.isRecordFormat()) {
+            assertThat(cluster.running.keySet())
+                    .as("rule C17: the running nodes")
+                    .containsAll(cluster.voters);
+        }
         for (ModelNode other : cluster.running.values()) {
-            if (known.contains(other) && (other.isVoter() || other.version > 0)) {
+            if (mount.isRecordFormat()) {
+                assertThat(known.contains(other) && other.olderZab)
+                        .as("rule C17: node %s runs an older zab", other.id)
+                        .isFalse();
+            } else if (known.contains(other) && (other.isVoter() || other.version > 0)) {
                 assertThat(other.version)
                         .as("rule C1: the version of node %s", other.id)
                         .isGreaterThanOrEqualTo(mount.version());

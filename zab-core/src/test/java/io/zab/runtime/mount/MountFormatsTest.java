@@ -1,6 +1,7 @@
 package io.zab.runtime.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.MountListener;
@@ -10,6 +11,7 @@ import io.zab.StoredTransaction;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.Zxid;
+import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -56,7 +58,11 @@ class MountFormatsTest {
     }
 
     private static Transaction activation() {
-        return new Transaction(Zxid.of(1, 2), PeerId.of(3), Instant.ofEpochMilli(4), ByteBuffer.wrap(SUM.encode()));
+        return activationOf(SUM);
+    }
+
+    private static Transaction activationOf(MountVersion mount) {
+        return new Transaction(Zxid.of(1, 2), PeerId.of(3), Instant.ofEpochMilli(4), ByteBuffer.wrap(mount.encode()));
     }
 
     @Test
@@ -67,6 +73,33 @@ class MountFormatsTest {
 
         assertThat(table.snapshotFormat()).isEqualTo(3);
         assertThat(hex(table.snapshot(table.views().newGroup()))).isEqualTo("00000001" + SUM_HEX + "00000000");
+    }
+
+    @Test
+    void recordFormatIsAnEmptySectionThatNeedsNoMount() throws IOException {
+        MountTable table = new MountTable(null, List.of(), _ -> {});
+        table.apply(65_535, activationOf(MountVersion.RECORD_FORMAT));
+
+        String name = hex(out -> out.writeUTF("record format; needs zab 0.19.0 or later"));
+        assertThat(table.snapshotFormat()).isEqualTo(2);
+        assertThat(hex(table.snapshot(table.views().newGroup())))
+                .isEqualTo("00000001" + "fffe" + name + "00000002" + "00000000");
+    }
+
+    @Test
+    void laterRecordFormatStopsTheNode() {
+        MountTable table = new MountTable(null, List.of(), _ -> {});
+
+        assertThatThrownBy(() -> table.apply(65_535, activationOf(new MountVersion(65_534, "later", 3))))
+                .hasMessageContaining("version 3 of the records' command format, which needs a later zab");
+    }
+
+    @Test
+    void upgradedObserverNeedsTheRecordFormatThatItHasSkipped() throws IOException {
+        String skipped = hex(out -> MountVersion.writeAll(List.of(MountVersion.RECORD_FORMAT), out));
+        var in = new DataInputStream(new ByteArrayInputStream(HexFormat.of().parseHex(skipped)));
+
+        assertThat(SkippedState.omitsAny(in, MachineKind.NONE, List.of())).isTrue();
     }
 
     @Test
