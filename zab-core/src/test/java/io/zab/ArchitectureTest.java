@@ -427,7 +427,7 @@ class ArchitectureTest {
                         Map.entry(API, Set.of()),
                         Map.entry(MESSAGE, Set.of()),
                         Map.entry(TRANSPORT, Set.of()),
-                        Map.entry(CODEC, Set.of("io.zab.recipes", "io.zab.testkit")),
+                        Map.entry(CODEC, Set.of("io.zab.http", "io.zab.recipes", "io.zab.testkit")),
                         Map.entry(COLLECT, Set.of("io.zab.recipes", "io.zab.zookeeper")),
                         Map.entry(
                                 CONCURRENT,
@@ -454,6 +454,7 @@ class ArchitectureTest {
                         Map.entry(STORAGE, Set.of("io.zab.testkit")),
                         Map.entry(DISK, Set.of("io.zab.http")),
                         Map.entry(RUNTIME, Set.of("io.zab.http")),
+                        Map.entry(RUNTIME + ".record", Set.of("io.zab.http")),
                         Map.entry(RUNTIME + ".request", Set.of("io.zab.recipes")),
                         Map.entry(RUNTIME + ".admission", Set.of("io.zab.http"))));
         assertThat(module.isOpen()).isFalse();

@@ -25,6 +25,10 @@ public final class CodecLayout {
         this.reader = LayoutReader.of(root);
     }
 
+    LayoutNode root() {
+        return root;
+    }
+
     /** Returns the layout of a codec from {@link Codec#records}, also if it is {@linkplain Codec#checked checked}. */
     public static Optional<CodecLayout> of(Codec<?> codec) {
         if (codec instanceof CheckedCodec<?> checked) {

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * @param name the simple name of a record, sealed interface or enum; otherwise empty
  * @param since the version in a record's {@link Tag}, or 1
  */
-record LayoutNode(String label, int added, String kind, String name, int since, List<LayoutNode> children) {
-    static final String RECORD = "record";
-    static final String SEALED = "sealed";
-    static final String ENUM = "enum";
+public record LayoutNode(String label, int added, String kind, String name, int since, List<LayoutNode> children) {
+    public static final String RECORD = "record";
+    public static final String SEALED = "sealed";
+    public static final String ENUM = "enum";
     static final String CONSTANT = "constant";
     static final String TAG = "tag ";
 
@@ -208,8 +208,18 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
         return new LayoutNode(label, added, kind, name, since, kept);
     }
 
+    /** Returns this record with only its first components. */
+    LayoutNode withFirst(int components) {
+        return new LayoutNode(label, added, kind, name, since, children.subList(0, components));
+    }
+
+    /** Returns the tag of a sealed interface's record. */
+    public int tag() {
+        return Integer.parseInt(label.substring(TAG.length()));
+    }
+
     /** Returns the type as source code names it. */
-    String typeName() {
+    public String typeName() {
         if (!name.isEmpty() || children.isEmpty()) {
             return name.isEmpty() ? kind : name;
         }

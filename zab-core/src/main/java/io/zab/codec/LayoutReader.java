@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ final class LayoutReader {
             case "Set" -> new CollectionCodecs.SetOf<>(content(node, 0));
             case "Optional" -> new CollectionCodecs.OptionalOf<>(content(node, 0));
             case "Map" -> new CollectionCodecs.MapOf<>(content(node, 0), content(node, 1));
-            default -> value(node.kind());
+            default -> Objects.requireNonNull(ValueCodecs.forType(classOf(node.kind())));
         };
         return (Codec<Object>) codec;
     }
@@ -49,7 +50,8 @@ final class LayoutReader {
         return derive(collection.children().get(index));
     }
 
-    private static Codec<?> value(String name) {
+    /** Returns the class of a type that contains no other values. */
+    static Class<?> classOf(String name) {
         Stream<Class<?>> basic = Stream.of(
                 long.class,
                 int.class,
@@ -64,7 +66,6 @@ final class LayoutReader {
         return Stream.concat(basic, JdkValueCodecs.types().stream())
                 .filter(type -> type.getSimpleName().equals(name))
                 .findFirst()
-                .map(ValueCodecs::forType)
                 .orElseThrow(() -> new IllegalArgumentException("the layout has the unknown type " + name));
     }
 

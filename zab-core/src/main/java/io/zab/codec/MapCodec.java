@@ -156,7 +156,14 @@ public final class MapCodec {
 
     /** Checks that a value still satisfies its constructors after a change in place, and that it loses no comparator. */
     public void requireReadable(byte[] value) {
-        if (values == null || !shape.isMutable()) {
+        if (shape.isMutable()) {
+            requireStorable(value);
+        }
+    }
+
+    /** Like {@link #requireReadable}, for bytes that no constructor has seen yet. */
+    public void requireStorable(byte[] value) {
+        if (values == null) {
             return;
         }
         Object copy;

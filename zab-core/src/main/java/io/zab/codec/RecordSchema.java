@@ -179,6 +179,11 @@ public final class RecordSchema<S> {
         }
     }
 
+    /** Returns the map or set that an instance was created with. */
+    public @Nullable Object componentOf(S record, int position) {
+        return valueOf(type.getRecordComponents()[position], record);
+    }
+
     /** Prefers the field, because an accessor may rightly return a read-only view. A module may export only the accessor. */
     private @Nullable Object valueOf(RecordComponent component, S record) {
         try {

@@ -13,6 +13,8 @@ import io.zab.protocol.PeerStatus;
 import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.compare.CheckRequests;
+import io.zab.runtime.mount.MountSpec;
+import io.zab.runtime.record.RecordEntries;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.transport.Endpoint;
 import java.nio.file.Path;
@@ -27,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterAdmin}. Thread-safe. */
-final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner {
+final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner, RecordEntries.Owner {
     private final StatusBoard board;
     private final VoterChanges changes;
     private final UpgradeRequests upgrades;
@@ -37,6 +39,7 @@ final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner {
     private final SortedMap<PeerId, PeerAddress> listed;
     private final Endpoint endpoint;
     private final SharedHeap heap;
+    private final List<MountSpec> mounts;
 
     NodeAdmin(
             StatusBoard board,
@@ -44,11 +47,12 @@ final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner {
             UpgradeRequests upgrades,
             StateMachines machines,
             RequestAdmission admission,
-            SortedMap<PeerId, PeerAddress> listed,
+            NodeConfig config,
             Endpoint endpoint,
             SharedHeap heap) {
         this.heap = heap;
-        this.listed = listed;
+        this.listed = config.addresses();
+        this.mounts = config.mounts();
         this.endpoint = endpoint;
         this.backups = machines.backups();
         this.checks = machines.checks();
@@ -61,6 +65,11 @@ final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner {
     @Override
     public SharedHeap heap() {
         return heap;
+    }
+
+    @Override
+    public List<MountSpec> mounts() {
+        return mounts;
     }
 
     @Override

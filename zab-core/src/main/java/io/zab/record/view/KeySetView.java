@@ -16,6 +16,10 @@ sealed class KeySetView extends AbstractSet<Object> permits SortedKeySetView {
         this.map = map;
     }
 
+    Entries entries() {
+        return map.entries();
+    }
+
     @Override
     public boolean add(Object element) {
         if (!map.entries().codec().isSet()) {

@@ -23,7 +23,9 @@ final class WriteLimits {
 
     /** A value that was stored under a higher limit may still be read. */
     byte[] encode(MapCodec codec, Object value, byte @Nullable [] stored) {
-        return codec.encodeValue(value, Math.max(bytesMax, stored == null ? 0 : stored.length));
+        return value instanceof EncodedValue given
+                ? given.bytes()
+                : codec.encodeValue(value, Math.max(bytesMax, stored == null ? 0 : stored.length));
     }
 
     /** Encodes a value that was decoded and not put. Returns the stored bytes if only its constructors have changed it. */
@@ -53,6 +55,9 @@ final class WriteLimits {
         }
         byte[] encoded = write.value();
         if (value == null || encoded == null) {
+            return write;
+        } else if (value instanceof EncodedValue given) {
+            version = Math.max(version, checksVersions ? given.since() : 1);
             return write;
         }
         codec.requireReadable(encoded);

@@ -57,6 +57,14 @@ public final class MountedRecord<S> implements MountListener {
         return schema.version();
     }
 
+    RecordSchema<S> schema() {
+        return schema;
+    }
+
+    RecordHost host() {
+        return running().host;
+    }
+
     public Codec<Patch> codec() {
         return codec;
     }

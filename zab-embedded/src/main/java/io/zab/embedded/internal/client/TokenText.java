@@ -11,7 +11,10 @@ public final class TokenText {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=-]{16,1024}");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\x00\\x1A]");
     private static final Pattern COMMENT = Pattern.compile("^[\\p{IsWhite_Space}\"']*(;|//).*|#.*", Pattern.DOTALL);
-    private static final Pattern SEPARATORS = Pattern.compile("[,:|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]+");
+
+    /** The colon of {@code record=NAME:read} is none. Its second half would otherwise be the right to read everything else. */
+    private static final Pattern SEPARATORS = Pattern.compile(
+            "(?:[,|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]|(?<!\\b(?i:record)=[\\w.*-]{0,64}):)++");
 
     private TokenText() {}
 

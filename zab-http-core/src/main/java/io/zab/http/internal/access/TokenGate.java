@@ -6,7 +6,7 @@ import io.zab.http.internal.http.Request;
 import io.zab.http.internal.http.Response;
 import io.zab.http.internal.http.Route;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,8 +50,8 @@ final class TokenGate implements Gate {
         if (!bearer.matches()) {
             return challenge(request, 401, "", "This node needs a token, in the header Authorization: Bearer TOKEN");
         }
-        Set<Right> rights = tokens.get().rightsOf(bearer.group(1));
-        if (rights.isEmpty()) {
+        Token token = tokens.get().find(bearer.group(1));
+        if (token == null) {
             return challenge(
                     request,
                     401,
@@ -63,27 +63,16 @@ final class TokenGate implements Gate {
         if (need == null) {
             return Decision.rejected(unlisted(request, routes));
         }
-        if (!isMet(need, rights)) {
-            return challenge(request, 403, "insufficient_scope", "This request needs a token with " + need.describe());
-        }
-        return new Decision(
-                null,
-                new Token(
-                        Tokens.fingerprint(bearer.group(1)),
-                        rights.contains(Right.READ),
-                        rights.contains(Right.WRITE),
-                        rights.contains(Right.ADMIN)));
+        String record = need == Need.RECORD_READ || need == Need.RECORD_WRITE ? recordOf(request, routes) : "";
+        return token.meets(need, record)
+                ? new Decision(null, token)
+                : challenge(
+                        request, 403, "insufficient_scope", "This request needs a token with " + need.describe(record));
     }
 
-    private static boolean isMet(Need need, Set<Right> rights) {
-        return switch (need) {
-            case NOTHING -> true;
-            case READ -> rights.contains(Right.READ);
-            case WRITE -> rights.contains(Right.WRITE);
-            case ADMIN -> rights.contains(Right.ADMIN);
-            case READ_OR_ADMIN -> rights.contains(Right.READ) || rights.contains(Right.ADMIN);
-            case READ_AND_WRITE -> rights.contains(Right.READ) && rights.contains(Right.WRITE);
-        };
+    private static String recordOf(Request request, List<Route> routes) {
+        return Objects.requireNonNull(Route.variables(routes.getFirst().path(), request.path()))
+                .getFirst();
     }
 
     private static Response unlisted(Request request, List<Route> routes) {

@@ -3,6 +3,7 @@ package io.zab.http.internal.access;
 import io.zab.embedded.internal.TypedText;
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.embedded.internal.client.TokenText;
+import io.zab.http.internal.http.Gate;
 import io.zab.recipes.internal.node.gateway.Rights;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -24,17 +25,24 @@ import org.jspecify.annotations.Nullable;
 final class Tokens implements ClientPort.Tokens {
     private static final Pattern CLIENT_WORD =
             Pattern.compile("(?i)ns=(\\*|[a-z0-9._-]{1,64})|app=(.+)|connections=([1-9]\\d{0,5})");
+    private static final Pattern RECORD_WORD = Pattern.compile("(?i)record=(\\*|[a-z0-9._-]{1,64}):(read|write)");
     private static final int ERRORS_SHOWN = 3;
     private static final Map<String, Right> RIGHTS =
             Map.of("read", Right.READ, "write", Right.WRITE, "admin", Right.ADMIN, "administer", Right.ADMIN);
 
     private static final class Grant {
         final byte[] digest;
-        final Set<Right> rights;
+        final Set<Right> rights = EnumSet.noneOf(Right.class);
 
-        Grant(String token, Set<Right> rights) {
+        /** Such as {@code metering:read}. */
+        final Set<String> records = new HashSet<>();
+
+        Grant(String token) {
             this.digest = digest(token);
-            this.rights = rights;
+        }
+
+        boolean isEmpty() {
+            return rights.isEmpty() && records.isEmpty();
         }
     }
 
@@ -55,7 +63,7 @@ final class Tokens implements ClientPort.Tokens {
                 continue;
             }
             String token = words.get(0);
-            Set<Right> rights = rights(words.subList(1, words.size()));
+            Grant grant = grant(token, words.subList(1, words.size()));
             boolean isClient = words.size() > 1 && words.get(1).equalsIgnoreCase("client");
             if (words.stream().anyMatch(TypedText::isUndecodable)) {
                 errors.add("line " + number + " has bytes that are not valid UTF-8; save the file as UTF-8");
@@ -80,14 +88,16 @@ final class Tokens implements ClientPort.Tokens {
                 } else {
                     clients.put(hex(token), granted);
                 }
-            } else if (rights.isEmpty()) {
-                errors.add("line " + number
-                        + " must have only rights after the token: read, write or admin; or client ns=NAME");
+            } else if (grant.isEmpty()) {
+                errors.add(
+                        "line " + number
+                                + " must have only rights after the token: read, write, admin, record=NAME:read or record=NAME:write; or client ns=NAME");
             } else if (byToken.containsKey(token)) {
                 errors.add("line " + number + " repeats a token; list all its rights on one line");
-                byToken.get(token).rights.retainAll(rights);
+                byToken.get(token).rights.retainAll(grant.rights);
+                byToken.get(token).records.retainAll(grant.records);
             } else {
-                byToken.put(token, new Grant(token, rights));
+                byToken.put(token, grant);
             }
         }
         grants.addAll(byToken.values());
@@ -123,16 +133,19 @@ final class Tokens implements ClientPort.Tokens {
     }
 
     /** Returns no rights if any word is not one. */
-    private static Set<Right> rights(List<String> words) {
-        Set<Right> rights = EnumSet.noneOf(Right.class);
+    private static Grant grant(String token, List<String> words) {
+        Grant grant = new Grant(token);
         for (String word : words) {
-            Right right = RIGHTS.get(word.toLowerCase(Locale.ROOT));
-            if (right == null) {
-                return Set.of();
+            Matcher record = RECORD_WORD.matcher(word);
+            if (RIGHTS.get(word.toLowerCase(Locale.ROOT)) instanceof Right right) {
+                grant.rights.add(right);
+            } else if (record.matches()) {
+                grant.records.add(record.group(1) + ":" + record.group(2).toLowerCase(Locale.ROOT));
+            } else {
+                return new Grant(token);
             }
-            rights.add(right);
         }
-        return rights;
+        return grant;
     }
 
     /** Returns what is wrong with the file, to follow its name, or null. */
@@ -149,16 +162,34 @@ final class Tokens implements ClientPort.Tokens {
         return grants.size() + clients.size();
     }
 
-    /** Returns a token's rights; none if it is unknown. It compares digests of equal length, and always all of them. */
+    /** Returns null if the token is unknown or has no rights. */
+    Gate.@Nullable Token find(String token) {
+        Grant grant = grantOf(token);
+        return grant.isEmpty()
+                ? null
+                : new Gate.Token(
+                        fingerprint(token),
+                        grant.rights.contains(Right.READ),
+                        grant.rights.contains(Right.WRITE),
+                        grant.rights.contains(Right.ADMIN),
+                        Set.copyOf(grant.records));
+    }
+
+    /** Returns a token's rights apart from those for records; none if it is unknown. */
     Set<Right> rightsOf(String token) {
-        byte[] digest = digest(token);
-        Set<Right> rights = Set.of();
+        return grantOf(token).rights;
+    }
+
+    /** It compares digests of equal length, and always all of them. */
+    private Grant grantOf(String token) {
+        Grant found = new Grant(token);
+        byte[] digest = found.digest;
         for (Grant grant : grants) {
             if (MessageDigest.isEqual(grant.digest, digest)) {
-                rights = grant.rights;
+                found = grant;
             }
         }
-        return rights;
+        return found;
     }
 
     /** Returns the first eight hexadecimal digits of the token's SHA-256. */

@@ -7,7 +7,11 @@ public enum Need {
     WRITE("the right write"),
     ADMIN("the right admin"),
     READ_OR_ADMIN("the right read or admin"),
-    READ_AND_WRITE("the rights read and write");
+    READ_AND_WRITE("the rights read and write"),
+    RECORD_NAMES("the right read or admin, or one for a record"),
+    /** The record's name is the first variable of the route's path. */
+    RECORD_READ("the right record=NAME:read"),
+    RECORD_WRITE("the right record=NAME:write");
 
     private final String text;
 
@@ -17,5 +21,10 @@ public enum Need {
 
     public String describe() {
         return text;
+    }
+
+    /** Names the right for one record. */
+    public String describe(String record) {
+        return text.replace("NAME", record);
     }
 }

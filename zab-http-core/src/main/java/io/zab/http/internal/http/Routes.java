@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Routes that a {@link HttpServer} serves. Combine them with {@link #or}. */
 @FunctionalInterface
 public interface Routes {
-    /** The longest request body, unless a route sets a lower limit. */
+    /** The longest request body, unless a route sets another limit. */
     int BODY_BYTES_MAX = 1 << 20;
 
     /** No routes. */
@@ -79,7 +79,8 @@ public interface Routes {
 
             @Override
             public int bodyBytesMax(String path) {
-                return Math.min(first.bodyBytesMax(path), next.bodyBytesMax(path));
+                int own = first.bodyBytesMax(path);
+                return own == BODY_BYTES_MAX ? next.bodyBytesMax(path) : own;
             }
 
             @Override

@@ -8,6 +8,7 @@
  *   port      opens the port, and puts the routes together
  *   page      / and /live
  *   admin     /status, /health, /metrics, /members, /leader, /replicas, /upgrade and /backup
+ *   records   /records, and the conversion between a record's entries and JSON
  *   recipes   /locks, /queues, /config, /work, /jobs, /holds and /console
  *   access    tokens, their rights, and the HTTPS keys
  *   http      the HTTP server, which knows no route

@@ -17,7 +17,7 @@ class ArchitectureTest {
 
     /** From the top to the bottom. */
     private static final List<String> PACKAGES = Stream.of(
-                    ".port", ".page", ".admin", ".recipes", ".access", ".http", ".json")
+                    ".port", ".page", ".admin", ".records", ".recipes", ".access", ".http", ".json")
             .map(name -> "io.zab.http.internal" + name)
             .toList();
 
