@@ -1109,8 +1109,8 @@ components:
       in: path
       required: true
       description: >
-        One of instances, jobs, queues, backlogs, holds, settings, usage, budget, namespaces, messages, retries, dead, consumers and
-        history. The last five need a name.
+        One of instances, jobs, queues, backlogs, holds, settings, deleted-settings, work-items, usage, budget, namespaces, messages,
+        retries, dead, consumers and history. The last five need a name.
       schema: {type: string}
     If-Match:
       name: If-Match
@@ -1264,7 +1264,7 @@ components:
     listName:
       name: name
       in: query
-      description: The queue or key to list, the prefix whose usage to list, or the name to purge.
+      description: The queue, key or work group to list, the prefix whose usage to list, or the name to purge.
       schema: {type: string}
     entryId:
       name: id

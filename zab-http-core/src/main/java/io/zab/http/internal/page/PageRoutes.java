@@ -37,7 +37,7 @@ public final class PageRoutes implements RouteTable {
 
     /** Creates routes that serve each of {@code documents} as JSON at its path. The page loads {@link #STATE} and {@link MemberReport#PATH}. */
     public PageRoutes(Map<String, Supplier<Record>> documents) {
-        documents.forEach((path, document) -> add(path, Need.READ, () -> json(document.get())));
+        documents.forEach((path, document) -> add(path, Need.READ_OR_ADMIN, () -> json(document.get())));
         // The page's files hold no data, and it needs them to ask for a token.
         add("/", Need.NOTHING, () -> asset("index.html"));
         add("/live/uplot.js", Need.NOTHING, () -> asset(UPLOT + "uPlot.iife.min.js"));

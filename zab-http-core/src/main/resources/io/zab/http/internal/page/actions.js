@@ -11,14 +11,35 @@ const TRANSIT_MILLIS = 5000;
 const REQUESTS_MAX = 3;
 // A later action removes no failure that has been shown for less than this.
 const FAILURE_MILLIS = 10000;
+// An action waits this long for a node that is silent or has no quorum. A node that refuses the action says so earlier.
+const OUTAGE_MILLIS = 8000;
 const STALE = 412;
 
 const inFlight = new Set();
 // The actions without an outcome, by their request.
 const pending = new Map();
+// For each action that has been sent, the time of that by its AbortController.
+const sent = new Map();
+// Why the node cannot finish an action, and since when. Null while it can.
+let outage = null;
 
-/** Drops the library's prefix, which would repeat the outcome. */
-const sentence = error => `${error.replace(/^(Not applied|Not read|Outcome unknown): /, '').replace(/^./, first => first.toUpperCase())}.`;
+/** Takes the result of a poll that began at the given time, and ends the actions that have waited through a long outage. */
+export function noteOutage(reason, began) {
+  outage = reason ? {reason, since: outage?.since ?? began} : null;
+  for (const [controller, at] of outage ? sent : []) {
+    if (performance.now() - Math.max(at, outage.since) >= OUTAGE_MILLIS) {
+      controller.abort(reason);
+    }
+  }
+}
+
+/** Drops what the library tells a programmer: the outcome, which would be repeated, and how far the request got. */
+function sentence(error) {
+  const plain = error.replace(/^(Not applied|Not read|Outcome unknown): /, '')
+      .replace(/the deadline of \d+ ms passed (after|before) .*/s, () => outage?.reason ?? 'the cluster did not answer in time')
+      .replace(/\. Phase: .*/s, '');
+  return `${plain.replace(/^./, first => first.toUpperCase())}.`;
+}
 
 /** Fails with an error whose notApplied is true only if the request has had no effect, and never will. */
 async function request(method, path, parameters, timeout, {body, signal} = {}) {
@@ -32,7 +53,8 @@ async function request(method, path, parameters, timeout, {body, signal} = {}) {
   }
   const status = response?.status ?? 0;
   const message = typeof answer?.error === 'string' ? sentence(answer.error)
-    : status >= 400 ? `A proxy or the node answered with status ${status}.` : 'The node did not answer.';
+    : status >= 400 ? `A proxy or the node answered with status ${status}.`
+    : typeof signal?.reason === 'string' ? sentence(signal.reason) : 'The node did not answer.';
   // A proxy answers 408 or 499 if it gives up on a request that it may have forwarded.
   const refused = status >= 400 && status < 499 && status !== 408;
   throw Object.assign(new Error(message), {status, notApplied: answer?.outcome ? answer.outcome === 'not_applied' : refused});
@@ -54,6 +76,9 @@ export const readList = (list, parameters, signal) => request('GET', `console/${
 /** Loads what a button needs. */
 export const read = (list, parameters) => inTurn(() => readList(list, parameters));
 
+/** Removes the outcomes. An action that still waits reports its own wherever the operator is by then. */
+export const clearResults = () => byId('console-result').querySelectorAll('p:not([data-tone=WAITING])').forEach(line => line.remove());
+
 /** Adds a line to the results, and removes the old ones. Returns a function that rewrites the line. */
 export function report(tone, ...text) {
   const line = element('p');
@@ -69,15 +94,21 @@ export function report(tone, ...text) {
   return rewrite;
 }
 
+function send(path, parameters, timeout, body) {
+  const controller = new AbortController();
+  sent.set(controller, performance.now());
+  return request('POST', path, parameters, timeout, {body, signal: controller.signal}).finally(() => sent.delete(controller));
+}
+
 async function perform(path, parameters, {what, body, done, stale, timeout = ACTION_MILLIS}) {
   const rewrite = report('WAITING', 'Waiting: ', ...what, '…');
-  const answer = await inTurn(() => request('POST', path, parameters, timeout, {body})).catch(failure => {
+  const answer = await inTurn(() => send(path, parameters, timeout, body)).catch(failure => {
     const reason = failure.status === STALE && stale || failure.message;
     const text = failure.notApplied ? rewrite('BAD', 'Not done: ', ...what, `. ${reason}`)
       : rewrite('WARNING', 'Outcome unknown: ', ...what, `. ${reason} It may have happened, or may still happen.`);
     throw Object.assign(new Error(text), {reported: true, unknown: !failure.notApplied});
   });
-  rewrite(answer.warning ? 'WARNING' : 'GOOD', 'Done: ', ...what, '.', done?.(answer) ?? '', answer.warning ? ` ${answer.warning}.` : '');
+  rewrite(answer.warning ? 'WARNING' : 'GOOD', 'Done: ', ...what, '.', ...[done?.(answer) ?? []].flat(), answer.warning ? ` ${answer.warning}.` : '');
 }
 
 /**

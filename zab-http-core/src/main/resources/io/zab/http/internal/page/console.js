@@ -1,6 +1,6 @@
 // The operator's console: shows one page of the list that the address names, and sends actions.
-import {post, read, readList, report} from './actions.js';
-import {button} from './dialog.js';
+import {clearResults, post, read, readList, report} from './actions.js';
+import {button, closeDialogs} from './dialog.js';
 import {byId, clock, count, element, exact, nodeTime, onPress, setText, table, update} from './dom.js';
 import {focusTitle, restoreFocus} from './focus.js';
 import {authorization, signOut} from './token.js';
@@ -8,6 +8,7 @@ import {createViews} from './views.js';
 
 const POLL_MILLIS = 2000;
 const TYPING_MILLIS = 150;
+const FORBIDDEN = 403;
 const RELATIVE = new Intl.RelativeTimeFormat('en');
 const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60]];
 
@@ -73,6 +74,25 @@ function showRows(view, entries) {
   body.querySelectorAll('time').forEach(time => setText(time, relative(time.dateTime)));
 }
 
+function showDenial(text) {
+  byId('console-denied').hidden = text === '';
+  byId('console-denied').lastElementChild.hidden = !authorization().Authorization;
+  setText(byId('console-denied').firstElementChild, text);
+}
+
+/** Removes all that the last list has shown. */
+function clear(emptyText) {
+  rows.clear();
+  byId('console-list').querySelector('tbody')?.replaceChildren();
+  ['tools', 'gauges'].forEach(part => update(byId(`console-${part}`), null, () => []));
+  readAt = null;
+  readFailure = '';
+  showDenial('');
+  setText(byId('console-range'), '');
+  setText(byId('console-empty'), emptyText);
+  byId('previous').ariaDisabled = byId('next').ariaDisabled = 'true';
+}
+
 function showPage(page) {
   const view = views[list];
   readAt = nodeTime();
@@ -86,9 +106,7 @@ function showPage(page) {
       () => view.tools?.(target, page.entries) ?? []);
   const reasons = new Set([...byId('console').querySelectorAll('[data-operation]')].map(each => each.title));
   reasons.delete('');
-  byId('console-denied').hidden = reasons.size === 0;
-  byId('console-denied').lastElementChild.hidden = !authorization().Authorization;
-  setText(byId('console-denied').firstElementChild, `Some actions are disabled. ${[...reasons].join(' ')}`);
+  showDenial(reasons.size === 0 ? '' : `Some actions are disabled. ${[...reasons].join(' ')}`);
   setText(byId('console-empty'), page.total > 0 ? '' : byId('filter').value ? 'Nothing matches.' : 'There are none.');
   setText(byId('console-range'), `Page ${cursors.length} · ${page.entries.length} of ${count(page.total)} entries`);
   byId('previous').ariaDisabled = String(cursors.length === 1);
@@ -117,7 +135,12 @@ async function refresh(signal) {
   }
   refreshIn(POLL_MILLIS);
   readFailure = page.failure?.message ?? '';
-  if (page.entries?.length === 0 && cursors.length > 1) {
+  if (page.failure?.status === FORBIDDEN) {
+    // The token may have lost its right while a value was open.
+    closeDialogs();
+    clear('');
+    showDenial(`This list is not shown. ${page.failure.message}`);
+  } else if (page.entries?.length === 0 && cursors.length > 1) {
     turnTo(cursors.slice(0, -1));
   } else if (!page.failure) {
     showPage(page);
@@ -146,18 +169,14 @@ function open() {
   target = new URLSearchParams(`name=${encoded}`).get('name');
   const view = views[list];
   for (const tab of byId('tabs').children) {
-    tab.ariaCurrent = tab.hash === (view ? `#${view.tab ?? list}?` : '#cluster') ? 'page' : null;
+    tab.ariaCurrent = tab.hash.replace('?', '') === `#${view ? view.tab ?? list : 'cluster'}` ? 'page' : null;
   }
   byId('console').hidden = !view;
+  clear('Loading…');
+  clearResults();
   if (view) {
-    rows.clear();
     byId('console-title').replaceChildren(view.title, exact(target));
     byId('console-list').replaceChildren(table([...view.headings, ''], []));
-    ['tools', 'gauges'].forEach(part => update(byId(`console-${part}`), null, () => []));
-    readAt = null;
-    readFailure = '';
-    setText(byId('console-range'), '');
-    setText(byId('console-empty'), 'Loading…');
     Object.assign(byId('filter'), {value: '', hidden: !view.filter, placeholder: `Filter by ${view.filter}`});
     focusTitle();
   }

@@ -8,8 +8,25 @@ export function button(label, action, className = '') {
   return created;
 }
 
+export const closeDialogs = () => document.querySelectorAll('dialog').forEach(dialog => dialog.close());
+
 // A dialog belongs to the list that opened it.
-addEventListener('hashchange', () => document.querySelectorAll('dialog').forEach(dialog => dialog.close()));
+addEventListener('hashchange', closeDialogs);
+
+/** Enter in a one-line field moves on to an empty text area, and otherwise confirms. In a text area, it needs Ctrl or Command. */
+function confirmOnEnter(event, confirm) {
+  const modified = event.ctrlKey || event.metaKey;
+  if (event.key !== 'Enter' || event.isComposing || !event.target.matches(modified ? 'input, textarea' : 'input')) {
+    return;
+  }
+  event.preventDefault();
+  const unfilled = !modified && [...event.currentTarget.querySelectorAll('textarea')].find(area => area.value === '');
+  if (unfilled) {
+    unfilled.focus();
+  } else if (!event.repeat) {
+    confirm.onclick();
+  }
+}
 
 /** Shows the content. With a verb, it offers to run the action, and stays open if that fails. */
 export function showDialog(title, content, {verb, action, destroys} = {}) {
@@ -31,6 +48,7 @@ export function showDialog(title, content, {verb, action, destroys} = {}) {
       });
     }, destroys ? 'confirm danger' : 'confirm');
     buttons.append(confirm);
+    dialog.onkeydown = event => confirmOnEnter(event, confirm);
   }
   dialog.onclose = () => dialog.remove();
   document.body.append(dialog);

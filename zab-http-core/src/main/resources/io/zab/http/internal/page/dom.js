@@ -29,14 +29,17 @@ export function setText(target, text) {
 }
 
 const DOUBLE_MILLIS = 500;
-const DOUBLE_PIXELS = 16;
+const MOUSE_PIXELS = 16;
+const FINGER_PIXELS = 48;
 let lastClick = null;
 let lastKey = null;
 
 /** A click that no pointer made has no position, so it gets its button's. */
 const positionOf = event => event.detail > 0 ? event : event.target.getBoundingClientRect();
 
-const isNear = (a, b) => Math.hypot(a.x - b.x, a.y - b.y) < DOUBLE_PIXELS;
+/** Anywhere on the button that was pressed is near, since the next row's button may have taken its place. */
+const isNearLastClick = ({x, y}) => Math.hypot(lastClick.x - x, lastClick.y - y) < lastClick.radius
+  || (lastClick.box && x >= lastClick.box.left && x <= lastClick.box.right && y >= lastClick.box.top && y <= lastClick.box.bottom);
 
 /** Only turning pages is meant to be repeated quickly. */
 const actsOnce = target => target.matches('button:not(#previous, #next)');
@@ -44,7 +47,7 @@ const actsOnce = target => target.matches('button:not(#previous, #next)');
 // The second half of a double click may hit another button, because the first has changed the page. So these listeners
 // compare times and positions, and not buttons.
 const isRepeated = event => event.detail > 1
-  || (lastClick !== null && event.timeStamp - lastClick.at < DOUBLE_MILLIS && isNear(lastClick, positionOf(event)));
+  || (lastClick !== null && event.timeStamp - lastClick.at < DOUBLE_MILLIS && isNearLastClick(positionOf(event)));
 
 /** Such a click must not move the focus, select text or follow a link in whatever the button has opened. */
 const repeatsPress = event => lastClick?.pressed && isRepeated(event);
@@ -61,12 +64,18 @@ addEventListener('click', event => {
     event.stopPropagation();
   } else {
     const {x, y} = positionOf(event);
-    lastClick = {x, y, at: event.timeStamp, pressed: actsOnce(event.target)};
+    const pressed = actsOnce(event.target);
+    lastClick = {
+      x, y, pressed,
+      at: event.timeStamp,
+      radius: event.pointerType === 'touch' ? FINGER_PIXELS : MOUSE_PIXELS,
+      box: pressed && event.detail > 0 && event.target.getBoundingClientRect(),
+    };
   }
 }, {capture: true});
 
 addEventListener('pointermove', event => {
-  if (lastClick !== null && !isNear(lastClick, event)) {
+  if (lastClick !== null && !isNearLastClick(event)) {
     lastClick = null;
   }
 });
@@ -113,6 +122,10 @@ const mark = character => character === ' ' ? '␣' : `\\u${character.charCodeAt
 
 /** Like name(), and shows the blanks that would make two names look alike. */
 export const exact = text => name(text.replace(INVISIBLE, found => [...found].map(mark).join('')));
+
+/** Links to one of the console's lists. */
+export const link = (list, target, text) =>
+  Object.assign(element('a', '', text), {href: `#${list}?${encodeURIComponent(target)}`});
 
 export const empty = text => element('p', 'empty', text);
 

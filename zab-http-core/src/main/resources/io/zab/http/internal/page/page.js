@@ -1,7 +1,9 @@
 // Polls the server for the state of the cluster and shows it. A node and the demo serve the same page.
+import {noteOutage} from './actions.js';
 import {byId, clock, setNodeTime, setText} from './dom.js';
 import {showCharts} from './charts.js';
 import {showConsole} from './console.js';
+import {closeDialogs} from './dialog.js';
 import {showFailover} from './failover.js';
 import {showMembers, showUpgrade} from './members.js';
 import {showNodes} from './nodes.js';
@@ -14,6 +16,7 @@ const POLL_TIMEOUT_MILLIS = 4000;
 const ACTION_TIMEOUT_MILLIS = 30000;
 const ERROR_MILLIS = 10000;
 const NO_QUORUM = 'No quorum:';
+const STARTING = 'Try again later: ';
 
 const main = document.querySelector('main');
 // One callback for each action that has been answered, but whose result the page does not show yet.
@@ -62,18 +65,22 @@ function show() {
   showZookeeper(state);
 }
 
-function showUnreachable() {
+function showUnreachable(error) {
   reachable = false;
-  if (last === null) {
-    showSummary({tone: 'BAD', title: 'Server unreachable', detail: 'Trying again.'});
-  } else {
+  if (last !== null) {
     show();
+  }
+  if (error?.startsWith(STARTING)) {
+    showSummary({tone: 'WAITING', title: 'Starting', detail: `${error.slice(STARTING.length)}.`});
+  } else if (last === null) {
+    showSummary({tone: 'BAD', title: error ? 'Not available' : 'Server unreachable', detail: error ?? 'Trying again.'});
   }
 }
 
 function showRefused(status, error) {
   last = null;
   main.hidden = true;
+  closeDialogs();
   showConsole(false);
   showSummary({tone: 'WARNING', title: error ? 'Access denied' : 'Token needed', detail: error ?? ''});
   showSignIn(error ? null : status);
@@ -100,17 +107,24 @@ async function act(node, action) {
   await new Promise(resolve => answered.push(resolve));
 }
 
-/** Returns the status, which is 0 without a response, the body of a successful one, and a refusal that no token cures. */
+/** Returns the status, which is 0 without a response, the body of a successful one, and an error that no token cures. */
 async function load(path) {
   try {
     const response = await fetch(path, {headers: authorization(), signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
-    if (response.status === 403 && !response.headers.has('WWW-Authenticate')) {
-      return {status: 403, body: null, error: (await response.json()).error};
+    if (response.ok) {
+      return {status: response.status, body: await response.json()};
     }
-    return {status: response.status, body: response.ok ? await response.json() : null};
+    const refusal = response.headers.has('WWW-Authenticate') ? null : await response.json().catch(() => null);
+    return {status: response.status, body: null, error: typeof refusal?.error === 'string' ? refusal.error : undefined};
   } catch {
     return {status: 0, body: null};
   }
+}
+
+/** Returns why the node cannot finish an action, or empty text. */
+function outageOf(status, state) {
+  return status === 0 ? 'The node has stopped answering'
+    : state?.summary.title === NO_QUORUM ? `${NO_QUORUM} ${state.summary.detail.split('. ')[0]}` : '';
 }
 
 async function poll() {
@@ -119,15 +133,17 @@ async function poll() {
       // This poll may miss the result of an action that is answered while it is in flight.
       const covered = answered.length;
       const sent = authorization().Authorization;
+      const began = performance.now();
       const [{status, body: state, error}, {body: members}] =
         await Promise.all([load('live/state'), load('live/members')]);
+      noteOutage(outageOf(status, state), began);
       if (status === 401 || status === 403) {
         // The refusal of an earlier token says nothing about one that was entered meanwhile.
         if (sent === authorization().Authorization) {
           showRefused(status, error);
         }
       } else if (state === null || members === null) {
-        showUnreachable();
+        showUnreachable(error);
       } else {
         last = {state, members};
         reachable = true;

@@ -3,6 +3,7 @@ import {byId, onPress, setText} from './dom.js';
 
 const KEY = 'zab-token';
 let token = null;
+let leftBlank = false;
 try {
   token = sessionStorage.getItem(KEY);
 } catch {
@@ -13,6 +14,7 @@ function submit(event) {
   event.preventDefault();
   // A header cannot hold the invisible characters that come with pasted text.
   setToken(byId('token').value.replace(/[^!-~]|["']/g, ''));
+  leftBlank = token === '';
   byId('token').value = '';
   setText(byId('sign-in-problem'), '');
 }
@@ -50,8 +52,8 @@ export function showSignIn(status) {
     byId('sign-in').onsubmit = submit;
     byId('token').focus();
   }
-  setText(byId('sign-in-problem'),
-      status === 403 ? 'The token lacks the right to read.' : token ? 'The node does not know this token.' : '');
+  setText(byId('sign-in-problem'), status === 403 ? 'The token lacks the right to read.'
+    : token ? 'The node does not know this token.' : leftBlank ? 'Enter a token. That text had only blanks or characters that no token has.' : '');
 }
 
 onPress(byId('sign-out'), signOut);

@@ -1,6 +1,6 @@
 // The console's lists: their columns, and the actions on each row.
 import {showDialog} from './dialog.js';
-import {byId, copies, count, duration, element, exact, name, plural} from './dom.js';
+import {byId, copies, count, duration, element, exact, link, name, plural} from './dom.js';
 import {limitGauge, memory, quotaGauge} from './memory.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
@@ -25,9 +25,6 @@ const settingValue = row => isZero(row) ? [small('empty text, or a binary 0'), .
   : [preview(row), size(row), ...rejections(row)];
 
 const lingers = millis => `lingers for about ${duration(millis)}, so that its HTTP client can stop.`;
-
-const link = (list, target, text) =>
-  Object.assign(element('a', '', text), {href: `#${list}?${encodeURIComponent(target)}`});
 
 /** Shortens a stack frame to its method, file and line. */
 const method = frame => frame.replace(/^[^(]*\./, '');
@@ -300,6 +297,15 @@ export function createViews({read, send, control}) {
       ],
       actions: row => [!row.lingering && release(row), row.lingerMillis > 0 && free(row)],
     },
+    'work-items': {
+      title: 'Work items ', tab: 'cluster', filter: 'item or group', id: row => JSON.stringify([row.group, row.item]),
+      headings: ['Item', 'Group', 'Weight', 'Owner'],
+      cells: row => [
+        element('b', '', exact(row.item)), exact(row.group), count(row.weight),
+        row.owner === null ? badge('no owner', 'WARNING') : `node ${row.owner}`,
+      ],
+      actions: () => [],
+    },
     settings: {
       title: 'Settings', filter: 'key', id: row => row.key,
       headings: ['Key', 'Value', 'Changed'],
@@ -313,10 +319,23 @@ export function createViews({read, send, control}) {
         (row.binary && !isZero(row)) || row.ephemeral ? viewer('history', row.key, row.revisionString)
           : control('Change', 'set', () => change(row)),
         !row.ephemeral && confirmed('Delete', 'delete',
-            {what: ['delete setting ', exact(row.key)], stale: 'It has changed since you saw it.'},
+            {
+              what: ['delete setting ', exact(row.key)],
+              done: () => [' ', link('history', row.key, 'History')],
+              stale: 'It has changed since you saw it.',
+            },
             'The services that read it no longer find a value.', {name: row.key, seen: row.revisionString}),
       ],
-      tools: () => [control('Add a setting', 'set', () => edit({key: '', value: '', revisionString: '0'}))],
+      tools: () => [
+        link('deleted-settings', '', 'Deleted settings'),
+        control('Add a setting', 'set', () => edit({key: '', value: '', revisionString: '0'})),
+      ],
+    },
+    'deleted-settings': {
+      title: 'Recently deleted settings', tab: 'settings', filter: 'key', id: row => row.key,
+      headings: ['Key', 'Last value', 'Written'],
+      cells: row => [element('b', '', exact(row.key)), settingValue(row), [time(row.time), small(`node ${row.author}`)]],
+      actions: row => [link('history', row.key, 'History')],
     },
     history: {
       title: 'History of ', tab: 'settings', id: row => row.revisionString,

@@ -49,7 +49,8 @@ class TokenGateTest {
             GET /live/page.js /live/dom.js /live/token.js /live/nodes.js /live/members.js /live/charts.js | open
             GET /live/failover.js /live/recipes.js /live/zookeeper.js /live/uplot.js | open
             GET /status /members /metrics /holds/a | read admin
-            GET /kv/a/b /kv/ /dump /entries /live/state /live/members /live/report /live/upgrade | read
+            GET /live/state /live/members /live/report /live/upgrade | read admin
+            GET /kv/a/b /kv/ /dump /entries | read
             GET /jobs /jobs/a /queues/a /queues/a/dead /work/a | read
             GET /config/keys /config/watch /config/keys/a/b /config/history/a/b | read
             HEAD /kv/../health/live | read

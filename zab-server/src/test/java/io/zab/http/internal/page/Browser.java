@@ -13,11 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
@@ -163,15 +165,40 @@ public final class Browser implements AutoCloseable {
      * @param counted whether the system marks the second click as part of a double click
      */
     public void doubleClick(String selector, Duration apart, boolean counted, Runnable between) {
-        await(selector, texts -> !texts.isEmpty());
-        List<?> centre = (List<?>) run("""
-                const box = document.querySelector(arguments[0]).getBoundingClientRect();
-                return [box.x + box.width / 2, box.y + box.height / 2]""", selector);
+        List<?> centre = pointIn(selector, 0);
         driver.executeCdpCommand("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
         long first = System.currentTimeMillis();
         clickAt(centre, first, 1);
         between.run();
         clickAt(centre, first + apart.toMillis(), counted ? 2 : 1);
+    }
+
+    /** Like {@link #doubleClick}, with two points that lie left and right of the element's centre. */
+    public void pressTwice(String selector, int pixelsApart, Duration apart, boolean finger, Runnable between) {
+        List<?> left = pointIn(selector, -pixelsApart / 2);
+        List<?> right = pointIn(selector, pixelsApart / 2);
+        BiConsumer<List<?>, Long> press = finger ? this::tapAt : (point, millis) -> clickAt(point, millis, 1);
+        long first = System.currentTimeMillis();
+        press.accept(left, first);
+        between.run();
+        press.accept(right, first + apart.toMillis());
+    }
+
+    private List<?> pointIn(String selector, int rightOfCentre) {
+        await(selector, texts -> !texts.isEmpty());
+        return (List<?>) run("""
+                const box = document.querySelector(arguments[0]).getBoundingClientRect();
+                return [box.x + box.width / 2 + arguments[1], box.y + box.height / 2]""", selector, rightOfCentre);
+    }
+
+    private void tapAt(List<?> point, long millis) {
+        var finger = List.of(Map.of("x", point.get(0), "y", point.get(1)));
+        driver.executeCdpCommand(
+                "Input.dispatchTouchEvent",
+                Map.of("type", "touchStart", "touchPoints", finger, "timestamp", millis / 1e3));
+        driver.executeCdpCommand(
+                "Input.dispatchTouchEvent",
+                Map.of("type", "touchEnd", "touchPoints", List.of(), "timestamp", millis / 1e3));
     }
 
     private void clickAt(List<?> point, long millis, int count) {
@@ -226,6 +253,11 @@ public final class Browser implements AutoCloseable {
 
     public void press(CharSequence key) {
         new Actions(driver).sendKeys(key).perform();
+    }
+
+    /** Presses a key while a modifier, such as Control, is down. */
+    public void press(Keys modifier, CharSequence key) {
+        new Actions(driver).keyDown(modifier).sendKeys(key).keyUp(modifier).perform();
     }
 
     /** Returns the name that a screen reader gives the focused element. */

@@ -9,7 +9,9 @@ import io.zab.recipes.job.Schedule;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
@@ -278,5 +281,104 @@ class ConsoleInputTest {
         browser.click("[data-operation=trigger]");
 
         browser.awaitText("#console-list", "a triggered run is waiting");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 24", "true, 60", "false, 20"})
+    void twoPressesAtDifferentPointsOfAButtonActOnce(boolean finger, int pixels) throws Exception {
+        var queue = ConsoleData.bury(cluster.zab, "mails", Codec.strings(), List.of("a", "b", "c"), "Timeout");
+        browser.open(cluster.url("#dead?mails"));
+
+        browser.pressTwice("[data-operation=redrive]", pixels, APART, finger, until("#console-range", "2 of 2"));
+
+        // A deliberate click follows, so any action of the second press has been sent before it.
+        browser.click("[data-operation=discard]");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result", "Done: discard message");
+        assertThat(queue.stats().get().ready()).isOne();
+    }
+
+    @Test
+    void enterAddsASettingOnceItHasAValue() throws Exception {
+        browser.open(cluster.url("#settings?"));
+        browser.click("#console-tools button");
+        browser.awaitText("dialog", "Add a setting");
+        browser.press("limit" + Keys.ENTER);
+        assertThat(browser.focused()).isEqualTo("Value");
+        browser.press("two" + Keys.ENTER + "lines");
+        browser.press(Keys.CONTROL, Keys.ENTER);
+        browser.awaitText("#console-result", "Done: add setting limit.");
+        assertThat(cluster.zab.config().get("limit").get().orElseThrow().value())
+                .asString()
+                .isEqualTo("two\nlines");
+
+        browser.click("#console-tools button");
+        browser.click("textarea");
+        browser.press("on");
+        browser.press(Keys.SHIFT, Keys.TAB);
+        browser.press("mode" + Keys.ENTER);
+        browser.awaitText("#console-result", "Done: add setting mode.");
+    }
+
+    @Test
+    void outcomeDoesNotFollowToAnotherTab() throws Exception {
+        cluster.zab.job("report", MONTHLY).pause().get();
+        browser.open(cluster.url("#jobs?"));
+        browser.click("[data-operation=resume]");
+        browser.awaitText("#console-result", "Done: resume job report.");
+
+        browser.click("a[href='#queues?']");
+
+        browser.awaitText("#console-title", "Queues");
+        assertThat(browser.texts("#console-result p")).isEmpty();
+    }
+
+    @Test
+    void deletedSettingIsFoundAndRolledBack() throws Exception {
+        var settings = cluster.zab.config().as(Codec.strings());
+        settings.put("limit", "high").get();
+        settings.put("mode", "on").get();
+        browser.open(cluster.url("#settings?"));
+        browser.click("[data-operation=delete]");
+        browser.click("dialog .confirm");
+        browser.awaitText("#console-result a[href='#history?limit']", "History");
+
+        browser.click("#console-tools a");
+        browser.await("#console-list b", List.of("limit")::equals);
+        browser.screenshot("console-deleted-settings");
+        browser.click("#console-list a");
+        browser.click("[data-operation=rollback]");
+        browser.click("dialog .confirm");
+
+        browser.awaitText("#console-result", "Done: roll back setting limit");
+        assertThat(cluster.zab.config().get("limit").get().orElseThrow().value(Codec.strings()))
+                .isEqualTo("high");
+    }
+
+    @Test
+    void workItemBeyondTheOverviewIsFound() throws Exception {
+        IntStream.range(100, 350)
+                .mapToObj(i -> cluster.zab.workGroup("shards").put("shard-" + i, 1))
+                .toList()
+                .forEach(CompletableFuture::join);
+        cluster.zab.workGroup("tenants").put("acme", 7).get();
+        browser.open(cluster.url("#cluster"));
+
+        browser.click("#work .more a");
+        browser.awaitText("#console-range", "50 of 250");
+        browser.click("#next");
+        browser.awaitText("#console-list tr", "shard-150");
+        browser.click("#filter");
+        browser.press("shard-349");
+        browser.awaitText("#console-range", "1 of 1");
+        browser.awaitText("#console-list tr", "shard-349", "no owner");
+        browser.screenshot("console-work-items");
+
+        browser.click("a[href='#cluster']");
+        browser.click("#work-search");
+        browser.awaitText("#console-range", "50 of 251");
+        browser.click("#filter");
+        browser.press("acme");
+        browser.awaitText("#console-list tr", "acme", "tenants", "7");
     }
 }

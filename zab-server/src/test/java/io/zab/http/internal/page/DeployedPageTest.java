@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.zab.embedded.Zab;
 import io.zab.http.internal.access.HttpsCertificateTest;
+import io.zab.recipes.config.TextCodecs;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the page of a service that has tokens, as it is deployed. */
 @Tag("integration")
@@ -90,6 +93,44 @@ class DeployedPageTest {
             } finally {
                 proxy.stop(0);
             }
+        }
+    }
+
+    @Test
+    void tokenWithOnlyAdminSeesTheClusterAndNoList() throws Exception {
+        Files.writeString(directory.resolve("tokens"), TOKEN + " admin");
+        try (Browser browser = new Browser();
+                Zab _ = Zab.start(settings)) {
+            browser.open(URI.create("http://127.0.0.1:" + port + "/"));
+            browser.signIn("   ");
+            browser.awaitText("#sign-in-problem", "Enter a token.");
+
+            browser.signIn(TOKEN);
+            browser.awaitText("#node-1", "Leader");
+            browser.click("a[href='#settings?']");
+            browser.awaitText("#console-denied", "the right read", "Use another token");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"another-0123456789 read", TOKEN + " admin"})
+    void revokedTokenOrRightLeavesNoValueOnThePage(String laterTokens) throws Exception {
+        try (Browser browser = new Browser();
+                Zab zab = Zab.start(settings)) {
+            zab.config().as(TextCodecs.strings()).put("password", "swordfish").get();
+            browser.open(URI.create("http://127.0.0.1:" + port + "/#history?password"));
+            browser.signIn(TOKEN);
+            browser.click("[data-operation=view]");
+            browser.awaitText("dialog pre", "swordfish");
+
+            Files.writeString(directory.resolve("tokens"), laterTokens);
+
+            browser.await(
+                    "#sign-in, #console-denied:not([hidden])",
+                    texts -> texts.toString().matches(".*(does not know|the right read).*"));
+            browser.await("dialog", List::isEmpty);
+            assertThat(browser.run("return document.body.textContent").toString())
+                    .doesNotContain("swordfish");
         }
     }
 

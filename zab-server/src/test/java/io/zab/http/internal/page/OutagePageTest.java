@@ -2,15 +2,20 @@ package io.zab.http.internal.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.http.internal.http.Response;
+import io.zab.http.internal.http.Routes;
 import io.zab.http.internal.recipes.AuditLog;
 import io.zab.recipes.Hold;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.Schedule;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the page while nodes fail. */
 @Tag("long")
@@ -115,6 +120,51 @@ class OutagePageTest {
             assertThat(browser.awaitText("main.stale #node-1", "lock"))
                     .contains("second")
                     .doesNotContain("first");
+        }
+    }
+
+    @Test
+    void actionEndsOnceThePageSeesThatItsNodeIsFrozen() throws Exception {
+        try (Browser browser = new Browser();
+                PagedCluster cluster = new PagedCluster(1)) {
+            cluster.zab.job("report", MONTHLY).pause().get();
+            browser.open(cluster.url("#jobs?"));
+            browser.awaitText("#console-range", "1 of 1");
+
+            cluster.first = (_, _) -> new CompletableFuture<>();
+            browser.click("[data-operation=resume]");
+
+            browser.awaitText("#console-result", "Outcome unknown: resume job report. The node has stopped answering.");
+            cluster.first = Routes.NONE;
+            browser.click("[data-operation=resume][aria-busy=false]");
+            browser.awaitText("#console-result", "Done: resume job report.");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {200, 3_600_000})
+    void quorumThatFallsDuringAnActionIsReportedInPlainWords(long deadlineMillis) throws Exception {
+        try (Browser browser = new Browser();
+                PagedCluster cluster = new PagedCluster(3)) {
+            cluster.zab.job("report", MONTHLY).pause().get();
+            browser.open(cluster.url("#jobs?"));
+            browser.awaitText("#console-range", "1 of 1");
+            // This stands for an action that has passed its check of the quorum.
+            cluster.first = (request, _) -> {
+                if (!request.method().equals("POST")) {
+                    return null;
+                }
+                cluster.served.nodes().isolate(1);
+                return cluster.node
+                        .propose(new byte[1], Duration.ofMillis(deadlineMillis))
+                        .handle((_, failure) -> Response.failure(failure, true));
+            };
+
+            browser.click("[data-operation=resume]");
+
+            assertThat(browser.awaitText("#console-result", "resume job report. "))
+                    .containsAnyOf(NONE, deadlineMillis > 200 ? NONE : "The cluster did not answer in time.")
+                    .doesNotContain("Phase", "deadline", "idempotent");
         }
     }
 }

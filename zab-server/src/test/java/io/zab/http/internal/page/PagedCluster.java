@@ -5,6 +5,7 @@ import io.zab.http.internal.admin.StatusRoute;
 import io.zab.http.internal.admin.UpgradeRoute;
 import io.zab.http.internal.http.HttpServer;
 import io.zab.http.internal.http.Response;
+import io.zab.http.internal.http.Routes;
 import io.zab.http.internal.recipes.ServedCluster;
 import io.zab.recipes.Coordination;
 import io.zab.server.kv.StoreRoutes;
@@ -23,6 +24,9 @@ final class PagedCluster implements AutoCloseable {
     /** While this is true, the port answers as a proxy does whose node is down. */
     volatile boolean down;
 
+    /** These routes come before the node's own. */
+    volatile Routes first = Routes.NONE;
+
     private final NodePage page;
     private final HttpServer server;
 
@@ -39,7 +43,7 @@ final class PagedCluster implements AutoCloseable {
                 .or(StoreRoutes.of(node, served.nodes().get(1).store()));
         server.serve((request, threads) -> down
                 ? CompletableFuture.completedFuture(Response.bytes(502, "text/html", new byte[0]))
-                : routes.handle(request, threads));
+                : first.or(routes).handle(request, threads));
     }
 
     URI url(String tab) {

@@ -13,6 +13,7 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Linger;
 import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.lock.LingeringHolds;
@@ -45,7 +46,8 @@ public final class Listings {
     /**
      * A request for one page. Absent text is empty.
      *
-     * @param name the queue of a list of messages or consumers, the key of {@code history}, or a prefix for {@code usage}
+     * @param name the queue of a list of messages or consumers, the key of {@code history}, a prefix for {@code usage},
+     *     or the group of {@code work-items}
      * @param filter text that a row's name or error must contain, in any case
      * @param after the {@code cursor} of the previous page
      * @param id selects one message or revision, with its whole value; 0 for all
@@ -98,6 +100,8 @@ public final class Listings {
             case "consumers" -> afterRead(() -> queues.consumers(query.name));
             case "messages", "retries" -> afterRead(() -> queues.messages(list, query, 0));
             case "settings" -> afterRead(this::settings);
+            case "deleted-settings" -> afterRead(this::deletedSettings);
+            case "work-items" -> afterRead(() -> workItems(query.name));
             case "history" ->
                 node.engine()
                         .config()
@@ -112,7 +116,7 @@ public final class Listings {
                         RefusedException.NOT_FOUND,
                         "There is no list " + Checks.quote(list)
                                 + ". Use jobs, instances, queues, backlogs, messages, retries, dead, consumers, holds, settings, history"
-                                + ", usage, budget or namespaces");
+                                + ", deleted-settings, work-items, usage, budget or namespaces");
         };
         return rows.thenApplyAsync(found -> select(found.get(), query), threads);
     }
@@ -332,6 +336,42 @@ public final class Listings {
                 .entries("", "")
                 .filter(entry -> !entry.key().startsWith(Operations.LOCK_MARKERS))
                 .map(entry -> new Row(entry.key(), entry.key(), () -> setting(entry, false)));
+    }
+
+    /** Lists the last value of each deleted key whose history is still kept. An ephemeral one cannot be rolled back. */
+    private Stream<Row> deletedSettings() {
+        ConfigView view = process.callLocked(node.parts().config()::view);
+        return stream(view.keys())
+                .filter(row -> !row.value().current().present() && !row.key().startsWith(Operations.LOCK_MARKERS))
+                .flatMap(row -> view.history(row.key()).stream().limit(1))
+                .filter(entry -> !entry.isEphemeral())
+                .map(entry -> new Row(entry.key(), entry.key(), () -> setting(entry, false)));
+    }
+
+    /** Lists a group's items by name, or all items by age, because two names may be too long for a cursor. */
+    private Stream<Row> workItems(String group) {
+        return stream(process.callLocked(node.parts().work()::items))
+                .filter(row -> !row.value().removed()
+                        && (group.isEmpty() || group.equals(row.value().group())))
+                .map(row -> new Row(
+                        group.isEmpty() ? sortable(row.key()) : row.value().name(),
+                        row.value().group() + "\n" + row.value().name(),
+                        () -> process.callLocked(() -> workItem(row.key())).orElse(null)));
+    }
+
+    private Optional<Map<String, @Nullable Object>> workItem(long id) {
+        return Optional.ofNullable(node.parts().work().items().get(id))
+                .map(item -> object(
+                        "group", item.group(),
+                        "item", item.name(),
+                        "weight", item.weight(),
+                        "owner",
+                                item.owner().isNone()
+                                        ? null
+                                        : node.state()
+                                                .sessions()
+                                                .peerOf(item.owner())
+                                                .value()));
     }
 
     /** @param current the key's revision, read before the versions; 0 if it is deleted */
