@@ -27,7 +27,7 @@ public interface SharedHeap {
     }
 
     /** One map of a record. Its size is the same on all nodes, and has the unit of {@link #limitBytes}. */
-    record RecordMap(String record, String map, LongSupplier bytes) {}
+    record RecordMap(String record, String map, LongSupplier bytes, LongSupplier entries) {}
 
     /** Returns nothing for a test's imitation of a node. */
     static Optional<SharedHeap> of(ZabNode node) {
@@ -41,6 +41,9 @@ public interface SharedHeap {
 
     /** Returns the maps of all records. They are fixed once the node has started. */
     List<RecordMap> maps();
+
+    /** Returns this node's counts for each record. The list is fixed once the node has started. */
+    List<RecordCounts> counts();
 
     /** Returns the sum of the maps' sizes above which no update may enlarge them. */
     long limitBytes();

@@ -5,6 +5,7 @@ import static io.zab.heap.HeapEstimate.MIB;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.heap.HeapEstimate;
+import io.zab.heap.RecordCounts;
 import io.zab.heap.SharedHeap;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.Note;
@@ -46,6 +47,7 @@ public final class RecordLimit implements SharedHeap {
     private final Consumer<String> warn;
     private volatile List<Supplier<RecordState>> records = List.of();
     private volatile List<RecordMap> maps = List.of();
+    private volatile List<RecordCounts> counts = List.of();
     private volatile @Nullable Neighbour neighbour;
 
     // Protocol thread.
@@ -65,6 +67,7 @@ public final class RecordLimit implements SharedHeap {
     /**
      * Counts a record. Call it while the node starts.
      *
+     * @param mapNames such as {@code Seats.guests}. The meters leave out the class, which a release may rename
      * @param head gives the applied state, or null during a restore
      */
     public void add(String name, List<String> mapNames, Supplier<@Nullable RecordState> head) {
@@ -75,13 +78,27 @@ public final class RecordLimit implements SharedHeap {
         List<RecordMap> all = new ArrayList<>(maps);
         for (int position = 0; position < mapNames.size(); position++) {
             int map = position;
+            String component = mapNames.get(map).substring(mapNames.get(map).lastIndexOf('.') + 1);
             all.add(new RecordMap(
-                    name, mapNames.get(map), () -> state.get().table(map).heapBytes()));
+                    name,
+                    component,
+                    () -> state.get().table(map).heapBytes(),
+                    () -> state.get().table(map).entries().size()));
         }
         maps = List.copyOf(all);
         records = Stream.concat(records.stream(), Stream.of(state)).toList();
         // The first estimate reads the JVM's flags, which would delay the protocol thread.
         long _ = EntryCost.inThisJvm(RecordState.EMPTY.table(0));
+    }
+
+    /** Publishes a record's counts. Call it while the node starts. */
+    public void add(RecordCounts ofRecord) {
+        counts = Stream.concat(counts.stream(), Stream.of(ofRecord)).toList();
+    }
+
+    @Override
+    public List<RecordCounts> counts() {
+        return counts;
     }
 
     @Override
