@@ -1556,6 +1556,8 @@ components:
         limit: {type: integer}
         limitingVoter: {type: [integer, 'null']}
         store: {type: integer}
+        records: {type: [integer, 'null'], description: 'The size of all records, or null if the node has none.'}
+        recordLimit: {type: [integer, 'null']}
     Cleared:
       type: object
       properties:

@@ -45,6 +45,12 @@ final class BudgetCommand extends RecipeCommand {
                     "%nquota   %s: %s of %s",
                     Terminal.escape(quota.get("namespace")), mib(quota.get("used")), mib(quota.get("quota"))));
         }
+        if (state.get("records") != null) {
+            Object limit = state.get("recordLimit");
+            text.append(String.format(
+                    "%nrecords %s%s, outside the budget",
+                    mib(state.get("records")), limit == null ? "" : " of " + mib(limit)));
+        }
         return print(answer, text.toString());
     }
 

@@ -4,6 +4,7 @@ import static io.zab.server.program.ExitStatus.DONE;
 import static io.zab.server.program.ExitStatus.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Replicated;
 import io.zab.embedded.TestServer;
 import io.zab.embedded.Zab;
 import io.zab.testkit.transport.FreePorts;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands against the port of an application. */
 @Tag("integration")
 class ApplicationCommandsTest {
+    record Shop(Map<String, Long> stock, Map<String, Long> prices, Map<String, Long> unused) {}
+
     private final int port = FreePorts.ports(1).get(0);
 
     @TempDir
@@ -34,10 +37,14 @@ class ApplicationCommandsTest {
     }
 
     private Zab start(Map<?, ?> own) {
+        return Zab.start(withPort(own));
+    }
+
+    private Properties withPort(Map<?, ?> own) {
         Properties settings = new Properties();
         settings.putAll(own);
         settings.putAll(Map.of("zab.http.address", port, "zab.http.tokens", tokens));
-        return Zab.start(settings);
+        return settings;
     }
 
     private Zab startNode() {
@@ -63,6 +70,26 @@ class ApplicationCommandsTest {
             assertThat(run(DONE, "config", "get", "limit").out()).contains("5");
             run(DONE, "backup", "--out", backup);
             CommandRun.expect(DONE, "check-backup", "--from", backup);
+        }
+    }
+
+    @Test
+    void usageAndBudgetShowTheRecords() throws Exception {
+        Replicated<Shop> shop = Replicated.of(1, "shop", Shop.class);
+        Properties settings = withPort(Map.of("zab.standalone", true, "zab.data-dir", directory.resolve("data")));
+        try (var _ = Zab.start(settings, node -> node.mount(shop.mount()))) {
+            shop.execute(all -> {
+                        all.stock().putAll(Map.of("pens", 1L, "inks", 2L));
+                        all.prices().put("pens", 3L);
+                    })
+                    .get();
+
+            assertThat(run(DONE, "usage").out())
+                    .matches("\\d+ bytes\t2\trecord\tshop.stock\\R\\d+ bytes\t1\trecord\tshop.prices\\R");
+            assertThat(run(DONE, "usage", "shop.p").out())
+                    .contains("shop.prices")
+                    .doesNotContain("shop.stock");
+            assertThat(run(DONE, "budget").out()).containsPattern("records 0.0 MiB of [\\d.]+ MiB, outside the budget");
         }
     }
 

@@ -404,7 +404,7 @@ public final class RecipeMount extends RecipeThreads
         host = started;
         if (started instanceof SharedHeap.Owner owner) {
             owner.heap().shareWith(recipes.heap());
-            recipes.heap().shareWithRecords(owner.heap()::recordBytes);
+            recipes.heap().shareWith(owner.heap());
         }
         NodeStatus status = started.node().status();
         self = status.id().value();

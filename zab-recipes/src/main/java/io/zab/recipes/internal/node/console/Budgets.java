@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.heap.SharedHeap;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.node.RecipeNode;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class Budgets {
         budget.quotas()
                 .forEach(row -> quotas.add(
                         Row.object("namespace", row.key(), "used", state.usage().of(row.key()), "quota", row.value())));
+        Optional<SharedHeap> records = node.heap().records();
         return Row.object(
                 "used",
                 state.usedBytes(),
@@ -57,10 +60,20 @@ public final class Budgets {
                 budget.limitingVoter(),
                 "store",
                 node.heap().storeBytes(),
+                "records",
+                records.map(Budgets::sizeOf).orElse(null),
+                "recordLimit",
+                records.map(SharedHeap::limitBytes)
+                        .filter(bytes -> bytes < Long.MAX_VALUE)
+                        .orElse(null),
                 "entries",
                 quotas,
                 "total",
                 quotas.size());
+    }
+
+    private static long sizeOf(SharedHeap records) {
+        return records.maps().stream().mapToLong(map -> map.bytes().getAsLong()).sum();
     }
 
     /** Returns the bytes in use that give way to other data before this node is full; NaN on a client. */

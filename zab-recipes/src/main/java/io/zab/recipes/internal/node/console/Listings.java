@@ -235,7 +235,8 @@ public final class Listings {
 
     private Stream<Row> usage(String prefix) {
         Stream<Usage> store = prefix.isEmpty() ? Usage.ofStore(node).stream() : Stream.empty();
-        return Stream.concat(store, Usage.under(node, prefix).stream()).map(user -> {
+        Stream<Usage> others = Stream.concat(store, Usage.ofRecords(node, prefix));
+        return Stream.concat(others, Usage.under(node, prefix).stream()).map(user -> {
             String label = user.kind() + " " + user.name();
             return new Row(
                     descending(user.bytes(), label),

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * The memory that one name uses, or a group of similar names.
  *
- * @param kind the label of a {@link Category}, or {@code keys} for the key-value store
+ * @param kind the label of a {@link Category}, {@code keys} for the key-value store, or {@code record} for a record's map
  * @param name the name, or if {@code isPrefix}, the longest prefix of the group's names
  */
 public record Usage(String kind, String name, boolean isPrefix, long entries, long bytes) {
@@ -52,6 +52,19 @@ public record Usage(String kind, String name, boolean isPrefix, long entries, lo
                 ? Optional.empty()
                 : Optional.of(new Usage(
                         "keys", "(key-value store)", false, node.heap().storeKeys(), bytes));
+    }
+
+    /** Lists the records' maps that have entries, as {@code RECORD.MAP}. They too are outside the budget. */
+    static Stream<Usage> ofRecords(RecipeNode node, String prefix) {
+        return node.heap().records().stream()
+                .flatMap(heap -> heap.maps().stream())
+                .map(map -> new Usage(
+                        "record",
+                        map.record() + "." + map.map(),
+                        false,
+                        map.entries().getAsLong(),
+                        map.bytes().getAsLong()))
+                .filter(user -> user.entries > 0 && user.name.startsWith(prefix));
     }
 
     boolean canBePurged() {
