@@ -19,9 +19,12 @@ import io.zab.http.internal.admin.UpgradeRoute;
 import io.zab.http.internal.http.Gate;
 import io.zab.http.internal.http.HttpServer;
 import io.zab.http.internal.http.PortThreads;
+import io.zab.http.internal.http.Request;
 import io.zab.http.internal.http.Response;
+import io.zab.http.internal.http.Route;
 import io.zab.http.internal.http.Routes;
 import io.zab.http.internal.page.NodePage;
+import io.zab.http.internal.page.PageRoutes;
 import io.zab.http.internal.page.ZkReport;
 import io.zab.http.internal.recipes.OwnershipLog;
 import io.zab.http.internal.recipes.RecipeRoutes;
@@ -33,6 +36,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,7 +48,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP port of a node or a client. It opens before they start, and until then is live and refuses all else. One
+ * The HTTP port of a node or a client. It opens before they start, and until then is live, serves the page's files and refuses all else. One
  * thread calls one of the {@code serve} methods. Any thread may close it.
  */
 public final class NodePort implements AutoCloseable {
@@ -82,11 +86,17 @@ public final class NodePort implements AutoCloseable {
             threads.awaitEnd();
             throw cannotServe(e);
         }
-        server.serveSoon(
-                HealthRoutes.starting(this::starting),
-                (request, _) -> request.path().startsWith("/health/")
-                        ? Gate.Decision.ADMITTED
-                        : Gate.Decision.rejected(Response.refused(request, 503, "Try again later: " + starting())));
+        server.serveSoon(HealthRoutes.starting(this::starting).or(new PageRoutes(Map.of())), this::checkWhileStarting);
+    }
+
+    /** Admits the page's files too, so that an open page reports the start and then goes on. */
+    private Gate.Decision checkWhileStarting(Request request, List<Route> table) {
+        if (request.path().startsWith("/health/")) {
+            return Gate.Decision.ADMITTED;
+        }
+        return request.method().equals("GET") && table.stream().anyMatch(route -> route.matches(request.path()))
+                ? security.check(request, table)
+                : Gate.Decision.rejected(Response.refused(request, 503, "Try again later: " + starting()));
     }
 
     private static List<Path> backupDirectories(Values values) {

@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.zab.Codec;
+import io.zab.Mount;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
 import io.zab.embedded.Zab;
 import io.zab.http.internal.access.HttpsCertificateTest;
 import io.zab.recipes.config.TextCodecs;
 import io.zab.testkit.transport.FreePorts;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +102,61 @@ class DeployedPageTest {
             } finally {
                 proxy.stop(0);
             }
+        }
+    }
+
+    @Test
+    void pageOfAStartingNodeSaysSoAndGoesOnByItself() throws Exception {
+        CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+        try (Browser browser = new Browser()) {
+            var first = slowMount(CompletableFuture.completedFuture(true));
+            try (Zab _ = Zab.start(settings, builder -> builder.mount(first))) {
+                first.propose(1L).get();
+            }
+            CompletableFuture<Zab> zab = CompletableFuture.supplyAsync(
+                    () -> Zab.start(settings, builder -> builder.mount(slowMount(proceed))));
+            try {
+                browser.await("body", _ -> isListening());
+                browser.open(URI.create("http://127.0.0.1:" + port + "/"));
+                browser.awaitText("#summary", "Starting", "zab has been starting for");
+
+                proceed.complete(true);
+                browser.signIn(TOKEN);
+                browser.awaitText("#summary", "Serving");
+            } finally {
+                proceed.complete(true);
+                zab.get().close();
+            }
+        }
+    }
+
+    /** Returns a mount that cannot load its data until the future is done. */
+    private static Mount<Long, Long, ?> slowMount(CompletableFuture<Boolean> proceed) {
+        return Mount.of(1, "slow", 1, Codec.longs(), new TypedStateMachine<Long, Long>() {
+            @Override
+            public Long apply(Long command, Transaction transaction) {
+                proceed.join();
+                return command;
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return out -> out.writeLong(0);
+            }
+
+            @Override
+            public void restore(DataInputStream in) throws IOException {
+                proceed.join();
+                in.readLong();
+            }
+        });
+    }
+
+    private boolean isListening() {
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return true;
+        } catch (IOException _) {
+            return false;
         }
     }
 
