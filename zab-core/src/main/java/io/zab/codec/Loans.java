@@ -6,6 +6,7 @@ import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +104,10 @@ public final class Loans<K> {
 
     public void end(K key) {
         loans.remove(key);
+    }
+
+    public void endIf(Predicate<K> test) {
+        loans.keySet().removeIf(test);
     }
 
     /** Ends all loans. A value that the function has returned then no longer refers to the listener. */

@@ -19,7 +19,11 @@ public record RecordState(long revision, List<Table> tables, PersistentMap<Integ
     public static final RecordState EMPTY = new RecordState(0, List.of(), PersistentMap.empty(), Turns.NONE);
 
     /** A command's result and the state after it. */
-    public record Applied(Verdict verdict, RecordState state) {}
+    public record Applied(Decision decision, RecordState state) {
+        public Verdict verdict() {
+            return decision.verdict();
+        }
+    }
 
     /** A map that this release does not know is empty too, so all releases give a command the same verdict. */
     public Table table(int map) {
@@ -36,17 +40,22 @@ public record RecordState(long revision, List<Table> tables, PersistentMap<Integ
 
     /** Returns whether the reads of these parts would give the same now as at the revision {@code base}. */
     public boolean isCurrent(List<Part> parts, long base) {
-        return isCurrent(parts, base, Chain.NONE);
+        return staleMap(parts, base, Chain.NONE, null) < 0;
     }
 
-    /** Like {@link #isCurrent(List, long)}, for parts that also saw the writes of this chain. */
-    public boolean isCurrent(List<Part> parts, long base, Chain own) {
+    /** Like {@link #isCurrent(List, long)}, for parts that also saw the writes of this chain, and those on top of this state. */
+    public boolean isCurrent(List<Part> parts, long base, Chain own, Unapplied unapplied) {
+        return staleMap(parts, base, own, unapplied) < 0;
+    }
+
+    /** Returns the first map whose reads would give something else, or -1. */
+    private int staleMap(List<Part> parts, long base, Chain own, @Nullable Unapplied unapplied) {
         for (Part part : parts) {
-            if (!table(part.map()).isCurrent(part, base, own)) {
-                return false;
+            if (!table(part.map()).isCurrent(part, base, own, unapplied)) {
+                return part.map();
             }
         }
-        return true;
+        return -1;
     }
 
     /** Returns the chain that a command would continue, or null if the command that it builds on has not won. */
@@ -57,25 +66,34 @@ public record RecordState(long revision, List<Table> tables, PersistentMap<Integ
 
     /** @param nowMillis the leader's time of the command */
     public Applied apply(Patch patch, int proposer, long nowMillis) {
+        if (patch.renews()) {
+            return new Applied(Decision.RENEWED, withTurns(turns.renew(proposer, nowMillis)));
+        }
         Chain own = chainOf(patch, proposer);
         if (own == null) {
-            return new Applied(Verdict.ORPHANED, this);
+            return new Applied(Decision.ORPHANED, this);
         }
         Turns queue = turns.expire(proposer, nowMillis);
-        boolean blocked = queue.blocks(proposer, patch);
-        if (blocked || !isCurrent(patch.parts(), patch.base(), own)) {
+        int reserved = queue.reservedMap(proposer, patch);
+        boolean blocked = reserved >= 0;
+        int lostAt = blocked ? reserved : staleMap(patch.parts(), patch.base(), own, null);
+        if (lostAt >= 0) {
             return new Applied(
-                    blocked ? Verdict.BLOCKED : Verdict.STALE,
-                    new RecordState(revision, tables, chains, queue.withLoser(proposer, patch, !blocked, nowMillis)));
+                    new Decision(blocked ? Verdict.BLOCKED : Verdict.STALE, lostAt),
+                    withTurns(queue.withLoser(proposer, patch, !blocked, nowMillis)));
         }
         long next = revision + 1;
         return new Applied(
-                Verdict.WON,
+                Decision.WON,
                 new RecordState(
                         next,
                         write(patch, next, own),
                         chains.put(proposer, own.extend(patch.id(), next)),
                         queue.without(proposer, nowMillis)));
+    }
+
+    private RecordState withTurns(Turns queue) {
+        return new RecordState(revision, tables, chains, queue);
     }
 
     private List<Table> write(Patch patch, long next, Chain own) {

@@ -18,7 +18,9 @@ record Reservation(NavigableSet<Long> marks) {
     static Reservation of(List<Part> parts) {
         NavigableSet<Long> marks = new TreeSet<>();
         for (Part part : parts) {
-            if (part.scanned() || part.cleared() || part.steps().size() > KEYS_MAX) {
+            // A range can move between two runs, as the head of a queue does, so its bounds would protect nothing.
+            boolean hasRanges = !part.ranges().isEmpty() || !part.deletions().isEmpty();
+            if (part.scanned() || hasRanges || part.steps().size() > KEYS_MAX) {
                 marks.add(startOf(part.map()) | WHOLE_MAP);
             } else {
                 part.steps().forEach(step -> marks.add(markOf(part, step)));
@@ -35,9 +37,9 @@ record Reservation(NavigableSet<Long> marks) {
         return startOf(part.map()) | Integer.toUnsignedLong(step.key().hashCode());
     }
 
-    /** Returns whether a part writes something that is reserved. */
+    /** Returns whether a part writes something that is reserved. A hash does not show whether a deleted range has its key. */
     boolean isWrittenBy(Part part) {
-        if (part.cleared()) {
+        if (!part.deletions().isEmpty()) {
             return covers(startOf(part.map()) | WHOLE_MAP);
         }
         return part.steps().stream().anyMatch(step -> step.writes() && covers(markOf(part, step)));

@@ -1,5 +1,7 @@
 package io.zab.record.state;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One version of a map.
  *
@@ -15,15 +17,24 @@ public record Table(Tree entries, long revision, long foreignRevision, long heap
         this(entries, revision, foreignRevision, entries.heapBytes(), entries.paddingBytes());
     }
 
-    /** Returns whether a part's reads would give the same now, if they saw the revision {@code base} and this chain's writes. */
-    boolean isCurrent(Part part, long base, Chain own) {
+    /**
+     * Returns whether a part's reads would give the same now, if they saw the revision {@code base} and this chain's writes.
+     *
+     * @param unapplied further writes that they saw, or null
+     */
+    boolean isCurrent(Part part, long base, Chain own, @Nullable Unapplied unapplied) {
         if (revision <= base || (own.includes(revision) && foreignRevision <= base)) {
             return true;
         } else if (part.scanned()) {
             return false;
         }
         for (Step step : part.steps()) {
-            if (!isCurrent(step, base, own)) {
+            if (!isCurrent(step, base, own) && (unapplied == null || !unapplied.writes(part.map(), step.key()))) {
+                return false;
+            }
+        }
+        for (RangeRead range : part.ranges()) {
+            if (!range.isCurrent(unapplied == null ? entries : unapplied.entries(part.map()), base, own)) {
                 return false;
             }
         }
@@ -41,14 +52,6 @@ public record Table(Tree entries, long revision, long foreignRevision, long heap
 
     /** @param own the chain that the command continues */
     Table write(Part part, long next, Chain own) {
-        Tree written = part.cleared() ? Tree.empty() : entries;
-        for (Step step : part.steps()) {
-            if (step.writes()) {
-                Key key = step.key();
-                byte[] value = step.value();
-                written = value == null ? written.remove(key) : written.put(key, new Cell(next, value));
-            }
-        }
-        return new Table(written, next, own.includes(revision) ? foreignRevision : revision);
+        return new Table(part.applyTo(entries, next), next, own.includes(revision) ? foreignRevision : revision);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
  * The queue of the nodes whose last command has lost. No node may write what one ahead of it has read, so the first one wins
  * its next attempt, however slow or distant it is.
  *
- * <p>The first node loses its place after its turn, in case it has died. Only fairness depends on that clock.
+ * <p>The first node loses its place after its turn unless it renews that, in case it has died. Only fairness depends on that clock.
  *
  * @param losers never modified
  * @param startMillis the leader's time at which the first node's turn began
@@ -31,6 +31,10 @@ public record Turns(List<Loser> losers, long startMillis) {
 
     public boolean contains(int node) {
         return placeOf(node) < losers.size();
+    }
+
+    public boolean isFirst(int node) {
+        return !losers.isEmpty() && losers.getFirst().node() == node;
     }
 
     /** Returns the length of the first node's turn. */
@@ -71,14 +75,22 @@ public record Turns(List<Loser> losers, long startMillis) {
         return first != proposer && nowMillis - startMillis >= turnMillis() ? without(first, nowMillis) : this;
     }
 
-    boolean blocks(int proposer, Patch patch) {
+    /** Restarts the turn of a node that has it. */
+    Turns renew(int node, long nowMillis) {
+        return isFirst(node) ? new Turns(losers, nowMillis) : this;
+    }
+
+    /** Returns a map in which the command writes what a node ahead of its proposer has reserved, or -1. */
+    int reservedMap(int proposer, Patch patch) {
         int place = placeOf(proposer);
         for (int ahead = 0; ahead < place; ahead++) {
-            if (patch.parts().stream().anyMatch(losers.get(ahead)::blocks)) {
-                return true;
+            for (Part part : patch.parts()) {
+                if (losers.get(ahead).blocks(part)) {
+                    return part.map();
+                }
             }
         }
-        return false;
+        return -1;
     }
 
     Turns without(int node, long nowMillis) {

@@ -8,5 +8,8 @@ public enum Verdict {
     /** It writes something that a node ahead of it in the queue has reserved. */
     BLOCKED,
     /** It builds on a command that has not won. */
-    ORPHANED
+    ORPHANED,
+
+    /** It has no parts, and has restarted the turn of its proposer if that had one. */
+    RENEWED
 }

@@ -82,6 +82,6 @@ final class Admission<S> {
 
     private static ZabException tooManyDeletions(LowDisk lowDisk) {
         return new StorageLowException(lowDisk.failure().getMessage() + ". A deletion passes if its keys take at most "
-                + lowDisk.commandBytesMax() + " bytes, so delete fewer at a time, or clear the map");
+                + lowDisk.commandBytesMax() + " bytes, so delete fewer at a time, or clear a range or the map");
     }
 }

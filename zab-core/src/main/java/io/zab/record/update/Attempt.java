@@ -1,17 +1,18 @@
 package io.zab.record.update;
 
 import io.zab.record.state.Chain;
-import io.zab.record.state.Part;
 import io.zab.record.state.Patch;
 import io.zab.record.state.PatchFormat;
-import io.zab.record.state.RecordState;
-import io.zab.record.state.Step;
 import java.util.List;
 
 /** A command in flight, with the runs whose effects it carries. Any thread may call its public methods. */
 public final class Attempt<S> {
     final Patch patch;
     final Layer layer;
+
+    /** How long its node needs for another attempt. */
+    final long turnNanos;
+
     private final byte[] command;
     private final List<Run<S>> runs;
     private final long deadlineNanos;
@@ -19,7 +20,8 @@ public final class Attempt<S> {
     /** The latest revision at which its reads are known to hold. */
     private long currentAt;
 
-    Attempt(Patch patch, Layer layer, List<Run<S>> runs, long deadlineNanos) {
+    Attempt(Patch patch, Layer layer, List<Run<S>> runs, long deadlineNanos, long turnNanos) {
+        this.turnNanos = turnNanos;
         this.patch = patch;
         this.layer = layer;
         this.command = PatchFormat.encode(patch);
@@ -47,29 +49,15 @@ public final class Attempt<S> {
     }
 
     /**
-     * Returns whether its functions would read the same from this state with these layers on top.
+     * Returns whether its functions would read the same from an applied state with the earlier commands on top.
      *
      * @param own the applied commands whose writes they saw
      */
-    boolean isCurrent(RecordState head, Chain own, List<Layer> earlier) {
-        boolean current =
-                head.isCurrent(patch.parts(), currentAt, own) || head.isCurrent(partsBelow(earlier), currentAt, own);
+    boolean isCurrent(Overlay earlier, Chain own) {
+        boolean current = earlier.base.isCurrent(patch.parts(), currentAt, own, earlier);
         if (current) {
-            currentAt = head.revision();
+            currentAt = earlier.base.revision();
         }
         return current;
-    }
-
-    /** Omits the keys that these layers have written, which the functions did not read from the state. */
-    private List<Part> partsBelow(List<Layer> layers) {
-        return patch.parts().stream()
-                .map(part -> {
-                    List<Step> steps = part.steps().stream()
-                            .filter(step ->
-                                    layers.stream().allMatch(each -> each.writeOf(part.map(), step.key()) == null))
-                            .toList();
-                    return new Part(part.map(), part.scanned(), part.cleared(), steps);
-                })
-                .toList();
     }
 }

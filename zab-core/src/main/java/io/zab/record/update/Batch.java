@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class Batch<S> implements Source {
     private static final int RUNS_MAX = 1024;
 
+    /** A map with the first so many runs. */
+    private record Folded(Tree entries, int runs) {}
+
+    final Overlay below;
     final RecordState base;
     final boolean chained;
     final Layer layer = new Layer();
@@ -28,22 +32,18 @@ final class Batch<S> implements Source {
     /** The fewest free bytes beside which a run has not fitted. */
     long refusedAtFreeBytes = Long.MAX_VALUE;
 
-    /** The oldest first, and this batch's own last. */
-    private final List<Layer> layers;
-
-    /** The maps that a run has scanned, with all layers applied. */
-    private final Map<Integer, Tree> scanned = new HashMap<>();
+    private final boolean hasRanges;
+    private final Map<Integer, Folded> folded = new HashMap<>();
 
     private long bytes;
     private boolean writes;
     private boolean full;
 
-    /** @param unapplied the layers of the commands in flight that the base lacks, the oldest first */
-    Batch(RecordState base, List<Layer> unapplied) {
-        this.base = base;
-        this.chained = !unapplied.isEmpty();
-        this.layers = new ArrayList<>(unapplied);
-        layers.add(layer);
+    Batch(Overlay below, boolean hasRanges) {
+        this.below = below;
+        this.base = below.base;
+        this.chained = !below.isEmpty();
+        this.hasRanges = hasRanges;
     }
 
     boolean writes() {
@@ -52,11 +52,7 @@ final class Batch<S> implements Source {
 
     /** Returns at least what this batch and the commands below it add to the size of the base. */
     long growthBytes() {
-        long growth = 0;
-        for (Layer each : layers) {
-            growth += each.growthBytes;
-        }
-        return growth;
+        return below.growthBytes() + layer.growthBytes;
     }
 
     boolean isFull() {
@@ -65,27 +61,22 @@ final class Batch<S> implements Source {
 
     /** Adds a run that has seen this batch, or returns false if the command would be too large. The first always fits. */
     boolean add(Run<S> run, int bytesMax) {
-        if (!runs.isEmpty() && bytes + run.bytes() > bytesMax) {
+        long added = run.bytes() + layer.splitBytes(run.parts());
+        if (!runs.isEmpty() && bytes + added > bytesMax) {
             full = true;
             return false;
         }
         runs.add(run);
-        bytes += run.bytes();
+        bytes += added;
         writes |= run.writes();
-        for (Part part : run.parts()) {
-            layer.add(part);
-            scanned.computeIfPresent(part.map(), (_, entries) -> Layer.apply(part, entries));
-        }
+        run.parts().forEach(layer::add);
         return true;
     }
 
     @Override
     public byte @Nullable [] find(int map, Key key) {
-        for (int index = layers.size() - 1; index >= 0; index--) {
-            Step write = layers.get(index).writeOf(map, key);
-            if (write != null) {
-                return write.value();
-            }
+        if ((layer.writeOf(map, key) instanceof Step own ? own : below.writeOf(map, key)) instanceof Step write) {
+            return write.value();
         }
         Cell cell = base.table(map).entries().get(key);
         return cell == null ? null : cell.value();
@@ -99,12 +90,19 @@ final class Batch<S> implements Source {
     /** The monitor serves a function that scans two maps from parallel threads. */
     @Override
     public synchronized Tree entries(int map) {
-        return scanned.computeIfAbsent(map, _ -> {
-            Tree entries = base.table(map).entries();
-            for (Layer each : layers) {
-                entries = each.applyTo(map, entries);
+        Folded known = folded.get(map);
+        Tree entries = known == null ? layer.applyTo(map, below.entries(map)) : known.entries();
+        for (int index = known == null ? runs.size() : known.runs(); index < runs.size(); index++) {
+            for (Part part : runs.get(index).parts()) {
+                entries = part.map() == map ? part.applyTo(entries, 0) : entries;
             }
-            return entries;
-        });
+        }
+        folded.put(map, new Folded(entries, runs.size()));
+        return entries;
+    }
+
+    @Override
+    public boolean hasRanges() {
+        return hasRanges;
     }
 }

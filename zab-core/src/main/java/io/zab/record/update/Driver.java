@@ -12,6 +12,12 @@ public interface Driver<S> {
     /** Returns the record's version that this node knows to be active, and at least 1. */
     int activeVersion();
 
+    /** Returns whether all nodes can apply a command of format 2. Once true, it stays so. */
+    boolean isFormat2Active();
+
+    /** Returns the longest time between two of its calls of {@link TurnRenewal#isDue}. */
+    long renewalGapNanos();
+
     /** Returns what the next batch may add. */
     default Capacity capacity() {
         return Capacity.UNLIMITED;

@@ -3,7 +3,10 @@ package io.zab.record.update;
 import io.zab.record.state.EntryCost;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
+import io.zab.record.state.Span;
+import io.zab.record.state.Spans;
 import io.zab.record.state.Step;
+import io.zab.record.state.Tree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +32,15 @@ final class Growth {
     static long of(List<Part> parts, Batch<?> seen) {
         long bytes = boundOf(parts);
         for (Part part : parts) {
-            if (part.cleared()) {
-                bytes -= seen.entries(part.map()).heapBytes();
-            } else {
-                for (Step step : part.steps()) {
-                    bytes -= step.writes() ? costOf(step.key(), seen.find(part.map(), step.key())) : 0;
-                }
+            Spans deleted = new Spans();
+            for (Span span : part.deletions()) {
+                Tree entries = seen.entries(part.map());
+                bytes -= entries.heapBytes() - span.removeFrom(entries).heapBytes();
+                deleted.add(span);
+            }
+            for (Step step : part.steps()) {
+                boolean replaces = step.writes() && !deleted.contains(step.key());
+                bytes -= replaces ? costOf(step.key(), seen.find(part.map(), step.key())) : 0;
             }
         }
         return bytes;
@@ -48,7 +54,7 @@ final class Growth {
         boolean deletes = false;
         long rewritten = 0;
         for (Part part : parts) {
-            deletes |= part.cleared();
+            deletes |= !part.deletions().isEmpty();
             for (Step step : part.steps()) {
                 byte[] value = step.value();
                 if (value == null) {

@@ -46,6 +46,7 @@ public final class Proposer<S> {
     private final Driver<S> driver;
     private final int self;
     private final TurnWait turnWait;
+    private final TurnRenewal renewal;
 
     /** The updates to run before any new one. */
     private final Deque<Update<S>> returned = new ArrayDeque<>();
@@ -80,6 +81,7 @@ public final class Proposer<S> {
         this.driver = driver;
         this.self = self;
         this.turnWait = new TurnWait(self);
+        this.renewal = new TurnRenewal(self);
         this.nextId = firstId;
     }
 
@@ -101,18 +103,18 @@ public final class Proposer<S> {
         }
         // A node in the queue always sends a command, because its reservation would otherwise last a whole turn.
         boolean queued = lost && head.turns().contains(self);
-        List<Layer> unapplied = unapplied(head);
+        Overlay unapplied = unapplied(head);
         if (unapplied == null) {
             return IDLE;
         }
-        Batch<S> batch = reading != null ? reading : new Batch<>(head, unapplied);
+        Batch<S> batch = reading != null ? reading : new Batch<>(unapplied, driver.isFormat2Active());
         boolean ran = fill(batch);
         if (queued || batch.writes() || (!inFlight.isEmpty() && !batch.runs.isEmpty())) {
             reading = null;
             send(batch, queued);
             return 0;
         }
-        lost = false;
+        endLoss();
         if (reading == null && !batch.runs.isEmpty()) {
             reading = batch;
             covered = batch.runs.size();
@@ -155,17 +157,17 @@ public final class Proposer<S> {
      *
      * @return null if one of those commands is stale. With its writes, a function could see a state that no serial order has
      */
-    private @Nullable List<Layer> unapplied(RecordState head) {
+    private @Nullable Overlay unapplied(RecordState head) {
         Chain won = head.chains().get(self);
-        List<Layer> layers = new ArrayList<>();
+        Overlay layers = new Overlay(head);
         Chain own = null;
         for (Attempt<S> attempt : inFlight) {
             if (won == null || won.lastId() - attempt.patch.id() < 0 || won.lastId() - nextId >= 0) {
                 own = layers.isEmpty() ? head.chainOf(attempt.patch, self) : own;
-                if (own == null || !attempt.isCurrent(head, own, layers)) {
+                if (own == null || !attempt.isCurrent(layers, own)) {
                     return null;
                 }
-                layers.add(attempt.layer);
+                layers.push(attempt.layer);
             }
         }
         return layers;
@@ -219,7 +221,7 @@ public final class Proposer<S> {
             for (Run<S> run : runs) {
                 run.parts().forEach(layer::add);
             }
-            layer.growthBytes = Growth.boundOf(layer.parts());
+            layer.growthBytes = Growth.boundOf(layer.parts(batch.below));
             layer.onlyDeletes = batch.layer.onlyDeletes;
             if (runs.isEmpty() && !queued) {
                 return;
@@ -228,11 +230,27 @@ public final class Proposer<S> {
         long now = driver.nanoTime();
         long deadline = runs.isEmpty() ? now + ROUND_TRIP_NANOS_MAX : latestDeadline(runs);
         long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(2 * (batch.runNanos + roundTripNanos), deadline - now));
-        int turnMillis = (int) Math.min(turnNanos / MILLISECOND, Integer.MAX_VALUE);
-        Patch patch = new Patch(nextId++, batch.chained, batch.base.revision(), turnMillis, layer.parts());
-        Attempt<S> attempt = new Attempt<>(patch, layer, runs, deadline);
+        int turnMillis = (int) (Math.min(turnNanos, askedTurnNanosMax()) / MILLISECOND);
+        Patch patch = new Patch(nextId++, batch.chained, batch.base.revision(), turnMillis, layer.parts(batch.below));
+        Attempt<S> attempt = new Attempt<>(patch, layer, runs, deadline, turnNanos);
         inFlight.add(attempt);
         driver.propose(attempt);
+    }
+
+    /** Only format 2 can renew a turn. */
+    private long askedTurnNanosMax() {
+        long renewable = Math.max(TurnRenewal.TURN_NANOS_MAX, TurnRenewal.RENEWALS_PER_TURN * driver.renewalGapNanos());
+        return driver.isFormat2Active() ? renewable + 2 * roundTripNanos : Integer.MAX_VALUE * MILLISECOND;
+    }
+
+    /** It is the one part that another thread uses. */
+    public TurnRenewal renewal() {
+        return renewal;
+    }
+
+    private void endLoss() {
+        lost = false;
+        renewal.end();
     }
 
     private long latestDeadline(List<Run<S>> runs) {
@@ -249,7 +267,7 @@ public final class Proposer<S> {
     public void onWon(Attempt<S> attempt, long tookNanos) {
         roundTripNanos = Math.min(tookNanos, ROUND_TRIP_NANOS_MAX);
         if (inFlight.remove(attempt)) {
-            lost = false;
+            endLoss();
             park(attempt.runs());
         }
     }
@@ -259,6 +277,11 @@ public final class Proposer<S> {
         roundTripNanos = Math.min(tookNanos, ROUND_TRIP_NANOS_MAX);
         if (abandonFrom(attempt)) {
             lost = true;
+            if (attempt.turnNanos / MILLISECOND > attempt.patch.turnMillis() && driver.isFormat2Active()) {
+                renewal.begin(attempt.turnNanos);
+            } else {
+                renewal.end();
+            }
             giveBack(attempt.runs());
         }
     }
@@ -266,7 +289,7 @@ public final class Proposer<S> {
     /** Reports that the command was not applied, and never will be. */
     public void onNotApplied(Attempt<S> attempt, Throwable failure) {
         if (abandonFrom(attempt)) {
-            lost = false;
+            endLoss();
             driver.fail(updatesOf(attempt.runs()), failure);
         }
     }
@@ -275,7 +298,7 @@ public final class Proposer<S> {
     public void onUnknown(Attempt<S> attempt, Throwable failure) {
         if (inFlight.remove(attempt)) {
             draining = true;
-            lost = false;
+            endLoss();
             // An update without writes may run again only if no later one can have taken effect.
             List<Run<S>> runs = attempt.runs();
             int ended = runs.size();
@@ -322,7 +345,7 @@ public final class Proposer<S> {
         giveBack(batch.runs.subList(covered, batch.runs.size()));
         if (failure != null) {
             driver.fail(updatesOf(before), failure);
-        } else if (head.isCurrent(batch.layer.parts(), batch.base.revision()) && !hasFreedSpace(batch)) {
+        } else if (head.isCurrent(batch.layer.parts(batch.below), batch.base.revision()) && !hasFreedSpace(batch)) {
             answer(before);
         } else {
             giveBack(before);

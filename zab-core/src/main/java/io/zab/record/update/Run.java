@@ -71,11 +71,13 @@ public record Run<S>(Update<S> update, Outcome outcome, List<Part> parts, long b
                 .filter(step -> step.seen() != Step.Seen.NOTHING)
                 .map(step -> Step.read(step.key(), step.seen()))
                 .toList();
-        return new Part(part.map(), part.scanned(), false, reads);
+        return new Part(part.map(), part.scanned(), part.ranges(), List.of(), reads);
     }
 
     private static Part withReadsAsScan(Part part) {
         List<Step> writes = part.steps().stream().filter(Step::writes).toList();
-        return writes.size() == part.steps().size() ? part : new Part(part.map(), true, part.cleared(), writes);
+        boolean onlyWrites =
+                writes.size() == part.steps().size() && part.ranges().isEmpty();
+        return onlyWrites ? part : new Part(part.map(), true, List.of(), part.deletions(), writes);
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.record.view;
 
+import io.zab.record.state.Span;
 import io.zab.record.state.Tree;
 import io.zab.record.state.Tree.Node;
 import java.util.ConcurrentModificationException;
@@ -8,39 +9,59 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The iterator of every view. Like a {@code TreeMap}'s, it fails once another way has added or removed a key. */
+/**
+ * The iterator of every view. Like a {@code TreeMap}'s, it fails once another way has added or removed a key. It has read what it has
+ * passed, and the next key once {@link #hasNext} has revealed that.
+ */
 final class Cursor<T> implements Iterator<T> {
     private final Entries entries;
     private final Function<Node, T> element;
+    private final Walk walk;
     private final Iterator<Node> nodes;
-
     private int left;
     private int modifications;
     private @Nullable Node last;
 
-    Cursor(Entries entries, Range range, boolean descending, Function<Node, T> element) {
+    /** Whether {@link #next} is known and noted. */
+    private boolean peeked;
+
+    private @Nullable Node next;
+
+    Cursor(Entries entries, Span span, boolean descending, Function<Node, T> element) {
         this.entries = entries;
-        Tree keys = entries.scan();
         this.element = element;
-        int start = range.start(keys);
-        this.left = range.end(keys) - start;
+        this.walk = new Walk(span, descending);
+        Tree keys = entries.keys();
+        int start = span.start(keys);
+        this.left = span.end(keys) - start;
         this.modifications = entries.modifications();
         this.nodes = keys.iterator(descending ? start + left - 1 : start, descending);
     }
 
+    private @Nullable Node peek() {
+        if (!peeked) {
+            Node found = left > 0 ? nodes.next() : null;
+            entries.notePassed(walk, found, modifications);
+            next = found;
+            peeked = true;
+        }
+        return next;
+    }
+
     @Override
     public boolean hasNext() {
-        return left > 0;
+        return peek() != null;
     }
 
     @Override
     public T next() {
-        if (left <= 0) {
+        Node node = peek();
+        if (node == null) {
             throw new NoSuchElementException();
         }
         requireUnmodified();
         left--;
-        Node node = nodes.next();
+        peeked = false;
         last = node;
         return element.apply(node);
     }

@@ -5,15 +5,21 @@ import io.zab.codec.MapCodec;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
 import io.zab.record.state.Part;
+import io.zab.record.state.RangeLog;
+import io.zab.record.state.Span;
 import io.zab.record.state.Step;
 import io.zab.record.state.Step.Seen;
 import io.zab.record.state.Tree;
 import io.zab.record.view.RemovedEntries.Removal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +41,7 @@ final class Draft implements Entries {
     /** The heap of a slot with its entry in {@link #slots}. */
     private static final int KEPT_SLOT_BYTES = 80;
 
-    /** The heap of a key without its bytes. A scan's keys belong to the record. */
+    /** The heap of a key without its bytes. */
     private static final int KEY_BYTES = 36;
 
     /** A decoded value takes roughly this many times its stored bytes. */
@@ -44,12 +50,15 @@ final class Draft implements Entries {
     /** Further reads are noted as a scan. So many would also become one in a command of the default size. */
     private static final int SLOTS_MAX_FOR_READS = 1 << 16;
 
+    /** Visiting so many keys of a deleted range costs less than searching the slots and loans. */
+    private static final int SHORT_RANGE = 256;
+
     /** A key that the function has used. */
     private static final class Slot {
         final Seen seen;
 
-        /** The value that a write would replace. */
-        byte @Nullable [] stored;
+        /** The value that a write would replace, unless its range has been deleted since. */
+        final byte @Nullable [] stored;
 
         /** Null if the key is absent, or its stored value is not kept. */
         @Nullable
@@ -74,14 +83,18 @@ final class Draft implements Entries {
     /** The present keys, once the function has needed them all. */
     private @Nullable Tree keys;
 
+    /** The keys that were added or removed since {@link #keys} was last needed. */
+    private @Nullable Set<Key> changedKeys;
+
+    /** Null while the function has used single keys only. */
+    private @Nullable DraftRanges ranges;
+
     private @Nullable Loans<Key> loans;
 
     /** Null until the function iterates over entries. */
     private @Nullable RemovedEntries removed;
 
     private long allowance = ALLOWANCE_BYTES;
-    private boolean scanned;
-    private boolean cleared;
     private boolean closed;
     private volatile boolean revoked;
     private int modifications;
@@ -122,28 +135,46 @@ final class Draft implements Entries {
         Slot slot = slots.get(key);
         if (slot == null) {
             if (allowance < 0) {
-                runLimits.keep(codec, KEPT_SLOT_BYTES + (scanned ? 0 : KEY_BYTES + key.bytes().length));
+                runLimits.keep(codec, KEPT_SLOT_BYTES + KEY_BYTES + key.bytes().length);
             }
             allowance -= SLOT_BYTES;
-            byte[] stored = storedOf(key);
-            slot = new Slot(cleared ? Seen.NOTHING : stored == null ? Seen.ABSENT : Seen.PRESENT, stored);
+            boolean deleted = isDeleted(key);
+            byte[] stored = deleted ? null : source.find(map, key);
+            slot = new Slot(deleted ? Seen.NOTHING : stored == null ? Seen.ABSENT : Seen.PRESENT, stored);
             slots.put(key, slot);
         }
         return slot;
     }
 
-    /** Like {@link #slotOf}, but beyond the allowance it adds no slot for a read that a scan covers. */
+    /** Like {@link #slotOf}, but beyond the allowance it adds no slot for a read that a range covers. */
     private @Nullable Slot slotToRead(Key key) {
         if (allowance >= 0) {
             return slotOf(key);
         }
         requireOpen();
-        scanned |= !cleared && slots.size() >= SLOTS_MAX_FOR_READS;
-        return scanned || cleared ? slots.get(key) : slotOf(key);
+        Slot slot = slots.get(key);
+        if (slot != null || ranges().covers(key)) {
+            return slot;
+        } else if (slots.size() < SLOTS_MAX_FOR_READS) {
+            return slotOf(key);
+        }
+        ranges().log().scan();
+        return null;
+    }
+
+    private DraftRanges ranges() {
+        if (ranges == null) {
+            ranges = new DraftRanges();
+        }
+        return ranges;
+    }
+
+    private boolean isDeleted(Key key) {
+        return ranges != null && ranges.isDeleted(key);
     }
 
     private byte @Nullable [] storedOf(Key key) {
-        return cleared ? null : source.find(map, key);
+        return isDeleted(key) ? null : source.find(map, key);
     }
 
     @Override
@@ -167,6 +198,12 @@ final class Draft implements Entries {
         allowance -= (long) EXPANSION * stored.length;
         slot.value = codec.decodeValue(stored, true);
         return slot.value;
+    }
+
+    /** Notes the read of a key, and returns its value without decoding it. */
+    synchronized byte @Nullable [] encodedValueOf(Key key) {
+        Slot slot = slotOf(key);
+        return !slot.present ? null : slot.value instanceof EncodedValue put ? put.bytes() : slot.stored;
     }
 
     private Object lend(Key key, byte[] stored) {
@@ -209,25 +246,61 @@ final class Draft implements Entries {
     }
 
     @Override
-    public synchronized Tree scan() {
+    public synchronized Tree keys() {
         requireOpen();
-        scanned |= !cleared;
-        return keys();
-    }
-
-    private Tree keys() {
         Tree all = keys;
         if (all == null) {
             all = source.entries(map);
             for (Map.Entry<Key, Slot> entry : slots.entrySet()) {
                 Slot slot = entry.getValue();
-                if (slot.present != (slot.stored != null)) {
-                    all = slot.present ? all.put(entry.getKey(), IN_SLOT) : all.remove(entry.getKey());
-                }
+                all = slot.present == (slot.stored != null) ? all : with(all, entry.getKey(), slot);
             }
-            keys = all;
+        } else if (changedKeys != null) {
+            for (Key key : changedKeys) {
+                all = with(all, key, slotOf(key));
+            }
+            changedKeys = null;
         }
+        keys = all;
         return all;
+    }
+
+    private static Tree with(Tree keys, Key key, Slot slot) {
+        return slot.present ? keys.put(key, IN_SLOT) : keys.remove(key);
+    }
+
+    private void onKeyChanged(Key key) {
+        if (keys != null) {
+            changedKeys = changedKeys == null ? new LinkedHashSet<>() : changedKeys;
+            changedKeys.add(key);
+        }
+    }
+
+    @Override
+    public boolean notesReads() {
+        return true;
+    }
+
+    @Override
+    public synchronized void noteContents(Span span) {
+        requireOpen();
+        ranges().log().read(span);
+    }
+
+    @Override
+    public synchronized void noteSize(Span span) {
+        requireOpen();
+        ranges().log().readSize(span);
+    }
+
+    @Override
+    public synchronized void notePassed(Walk walk, Tree.@Nullable Node last, int since) {
+        requireOpen();
+        if (since == modifications) {
+            ranges().pass(walk, last);
+        } else {
+            ranges().log().readBeforeDeletions(walk.through(last));
+        }
     }
 
     @Override
@@ -278,7 +351,7 @@ final class Draft implements Entries {
     @SuppressWarnings("ReferenceEquality")
     public synchronized boolean put(Key key, Object value) {
         Slot slot = slotOf(key);
-        if (codec.hasMutableValues() && value != slot.value) {
+        if (codec.hasMutableValues() && value != slot.value && !(value instanceof EncodedValue)) {
             runLimits.notePut(codec, value);
         }
         endLoan(key);
@@ -289,7 +362,7 @@ final class Draft implements Entries {
         }
         slot.present = true;
         modifications++;
-        keys = keys == null ? null : keys.put(key, IN_SLOT);
+        onKeyChanged(key);
         return true;
     }
 
@@ -302,7 +375,7 @@ final class Draft implements Entries {
         modifications++;
         endLoan(key);
         vacate(key, slot);
-        keys = keys == null ? null : keys.remove(key);
+        onKeyChanged(key);
         return true;
     }
 
@@ -315,24 +388,50 @@ final class Draft implements Entries {
     }
 
     @Override
-    public synchronized void clear() {
-        requireOpen();
-        // Clearing an empty map only reads it, so that an idle job writes no command.
-        if (!cleared && source.entries(map).size() == 0) {
-            scanned = true;
+    public synchronized void clear(Span span) {
+        Tree before = keys();
+        RangeLog log = ranges().log();
+        int start = span.start(before);
+        int end = span.end(before);
+        if (!span.equals(Span.ALL) && (start >= end || !source.hasRanges())) {
+            log.read(span);
+            forEachKey(before, start, end, this::remove);
+            return;
+        }
+        // Clearing an empty range only reads it, so that an idle job writes no command.
+        if (span.countIn(source.entries(map)) == 0) {
+            log.read(span);
         } else {
-            cleared = true;
+            log.delete(span);
         }
         modifications++;
-        endLoans();
         if (removed != null) {
-            removed.onCleared(modifications);
+            removed.onCleared(span, modifications);
         }
-        slots.forEach((key, slot) -> {
-            slot.stored = null;
+        if (end - start <= Math.max(slots.size(), SHORT_RANGE)) {
+            forEachKey(before, start, end, this::forget);
+        } else {
+            slots.keySet().stream().filter(span::contains).forEach(this::forget);
+            if (loans != null) {
+                loans.endIf(span::contains);
+            }
+        }
+        keys = before.removeRange(start, end);
+    }
+
+    private static void forEachKey(Tree keys, int start, int end, Consumer<Key> action) {
+        Iterator<Tree.Node> nodes = keys.iterator(start, false);
+        for (int left = end - start; left > 0; left--) {
+            action.accept(nodes.next().key());
+        }
+    }
+
+    /** Drops what the function holds of a key that a range's deletion has removed. */
+    private void forget(Key key) {
+        endLoan(key);
+        if (slots.get(key) instanceof Slot slot) {
             vacate(key, slot);
-        });
-        keys = Tree.empty();
+        }
     }
 
     @Override
@@ -346,38 +445,69 @@ final class Draft implements Entries {
         closed = true;
         endLoans();
         keys = null;
-        return scanned || cleared || !slots.isEmpty();
+        changedKeys = null;
+        return (ranges != null && !ranges.log().isEmpty()) || !slots.isEmpty();
     }
 
     /** Returns what a function that has failed has read. */
     synchronized Part reads() {
         List<Step> steps = new ArrayList<>();
         slots.forEach((key, slot) -> addRead(key, slot, steps));
-        return new Part(map, scanned, false, steps);
+        return partOf(List.of(), steps);
     }
 
     /** Encodes the writes. A value with the same bytes as before is only a read. */
     synchronized Part effects(WriteLimits limits) {
+        if (ranges != null && source.hasRanges() && slots.size() >= RemovedRuns.LENGTH_MIN) {
+            RemovedRuns.delete(removedKeys(), source.entries(map), ranges.log());
+        }
         List<Step> steps = new ArrayList<>();
         slots.forEach((key, slot) -> {
             Object value = slot.value;
-            byte[] bytes = slot.present ? slot.stored : null;
+            byte[] stored = isDeleted(key) ? null : slot.stored;
+            byte[] bytes = slot.present ? stored : null;
             if (value != null && slot.put) {
-                bytes = limits.encode(codec, value, slot.stored);
+                bytes = limits.encode(codec, value, stored);
             } else if (value != null && bytes != null && codec.hasMutableValues()) {
                 bytes = limits.encodeIfChanged(codec, value, bytes);
             }
-            if (Arrays.equals(bytes, slot.stored)) {
+            if (Arrays.equals(bytes, stored)) {
                 addRead(key, slot, steps);
             } else {
                 steps.add(limits.admit(codec, new Step(key, slot.seen, true, bytes), value));
             }
         });
-        return new Part(map, scanned, cleared, steps);
+        return partOf(ranges == null ? List.of() : ranges.log().deletions(), steps);
+    }
+
+    /** Returns the stored keys that the function has removed one by one, in ascending order. */
+    private List<Key> removedKeys() {
+        return slots.entrySet().stream()
+                .filter(entry -> !entry.getValue().present && entry.getValue().stored != null)
+                .map(Map.Entry::getKey)
+                .filter(key -> !isDeleted(key))
+                .sorted()
+                .toList();
+    }
+
+    private boolean isScanned() {
+        return ranges != null
+                && (source.hasRanges() ? ranges.log().isScanned() : ranges.log().hasReads());
+    }
+
+    private Part partOf(List<Span> deletions, List<Step> steps) {
+        boolean scanned = isScanned();
+        return new Part(
+                map,
+                scanned,
+                ranges == null || scanned ? List.of() : ranges.log().reads(),
+                deletions,
+                steps);
     }
 
     private void addRead(Key key, Slot slot, List<Step> steps) {
-        if (!scanned && slot.seen != Seen.NOTHING) {
+        boolean covered = ranges != null && (isScanned() || ranges.log().readAround(key) != null);
+        if (!covered && slot.seen != Seen.NOTHING) {
             steps.add(Step.read(key, slot.seen));
         }
     }

@@ -5,7 +5,6 @@ import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Spliterator;
-import java.util.Spliterators;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of a {@link MapView}. */
@@ -25,7 +24,7 @@ final class EntrySetView extends AbstractSet<Map.Entry<Object, Object>> {
 
     @Override
     public Spliterator<Map.Entry<Object, Object>> spliterator() {
-        return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.DISTINCT);
+        return map.spliteratorOf(this, Spliterator.ORDERED | Spliterator.DISTINCT);
     }
 
     @Override
@@ -46,11 +45,16 @@ final class EntrySetView extends AbstractSet<Map.Entry<Object, Object>> {
     }
 
     @Override
+    public boolean isEmpty() {
+        return map.isEmpty();
+    }
+
+    @Override
     public void clear() {
         map.clear();
     }
 
-    /** Writes through to the map until its key is removed. It can still be read after the function, whose scan has covered it. */
+    /** Writes through to the map until its key is removed. It can still be read after the function, which has noted its read. */
     private final class LiveEntry implements Map.Entry<Object, Object> {
         private final int since;
         private final Key encoded;

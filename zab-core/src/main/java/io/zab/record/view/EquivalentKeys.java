@@ -4,6 +4,7 @@ import io.zab.codec.KeyPattern;
 import io.zab.codec.KeyPattern.Field;
 import io.zab.codec.MapCodec;
 import io.zab.record.state.Key;
+import io.zab.record.state.Span;
 import io.zab.record.state.Tree;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,7 +33,10 @@ final class EquivalentKeys {
         KeyPattern pattern = codec.patternOf(key, own.bytes());
         if (!pattern.fields().isEmpty()) {
             // Another node may add any scale meanwhile, but all use the offset that the zone has now.
-            Tree keys = pattern.hasScales() ? entries.scan() : entries.appliedKeys();
+            if (pattern.hasScales()) {
+                entries.noteContents(around(pattern));
+            }
+            Tree keys = pattern.hasScales() ? entries.keys() : entries.appliedKeys();
             if (find(keys, pattern.fields(), own.bytes(), entries::contains) instanceof Key equal) {
                 return equal;
             } else if (toAdd) {
@@ -101,8 +105,32 @@ final class EquivalentKeys {
         }
     }
 
+    /** Returns the keys whose order against this one is not plain from their bytes. All equal keys are among them. */
+    static Span around(KeyPattern pattern) {
+        return pattern.fields().isEmpty()
+                ? Span.of(new Key(pattern.bytes()))
+                : Span.withPrefix(Arrays.copyOf(
+                        pattern.bytes(), pattern.fields().getFirst().start()));
+    }
+
+    /**
+     * Returns the bytes that part the present keys below a bound from the others. It notes the read of those that decide that.
+     *
+     * @param inclusive whether a key that equals the bound counts as below it
+     */
+    static Key edge(Entries entries, KeyPattern bound, boolean inclusive) {
+        if (bound.fields().isEmpty()) {
+            return inclusive ? Span.after(new Key(bound.bytes())) : new Key(bound.bytes());
+        }
+        Span near = around(bound);
+        entries.noteContents(near);
+        Tree keys = entries.keys();
+        int below = countBelow(keys, bound, inclusive);
+        return below > 0 ? near.from(Span.after(keys.at(below - 1).key())).low() : near.low();
+    }
+
     /** Like {@link Tree#countBelow}, but equal keys count as equal. */
-    static int countBelow(Tree keys, KeyPattern bound, boolean inclusive) {
+    private static int countBelow(Tree keys, KeyPattern bound, boolean inclusive) {
         KeyPattern aligned = bound.hasOffsets() ? bound.withOffsetsOf(align(keys, bound)) : bound;
         if (aligned.fields().isEmpty()) {
             return keys.countBelow(new Key(aligned.bytes()), inclusive);

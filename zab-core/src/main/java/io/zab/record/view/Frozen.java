@@ -3,6 +3,7 @@ package io.zab.record.view;
 import io.zab.codec.MapCodec;
 import io.zab.record.state.Cell;
 import io.zab.record.state.Key;
+import io.zab.record.state.Span;
 import io.zab.record.state.Tree;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,30 @@ record Frozen(int map, MapCodec codec, Tree entries, ReadObserver observer) impl
     }
 
     @Override
-    public Tree scan() {
-        observer.onScan(map);
+    public Tree keys() {
         return entries;
+    }
+
+    @Override
+    public boolean notesReads() {
+        return !observer.equals(ReadObserver.NONE);
+    }
+
+    @Override
+    public void noteContents(Span span) {
+        observer.onRange(map, span);
+    }
+
+    @Override
+    public void noteSize(Span span) {
+        observer.onRange(map, span);
+    }
+
+    @Override
+    public void notePassed(Walk walk, Tree.@Nullable Node last, int since) {
+        if (notesReads()) {
+            observer.onRange(map, walk.through(last));
+        }
     }
 
     @Override
@@ -71,7 +93,7 @@ record Frozen(int map, MapCodec codec, Tree entries, ReadObserver observer) impl
     }
 
     @Override
-    public void clear() {
+    public void clear(Span span) {
         throw readOnly();
     }
 

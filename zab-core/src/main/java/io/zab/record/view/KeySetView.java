@@ -5,7 +5,6 @@ import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Spliterator;
-import java.util.Spliterators;
 import org.jspecify.annotations.Nullable;
 
 /** A set of a record, or the keys of a map. It decodes no value. */
@@ -39,6 +38,11 @@ sealed class KeySetView extends AbstractSet<Object> permits SortedKeySetView {
     }
 
     @Override
+    public boolean isEmpty() {
+        return map.isEmpty();
+    }
+
+    @Override
     public void clear() {
         map.clear();
     }
@@ -65,6 +69,6 @@ sealed class KeySetView extends AbstractSet<Object> permits SortedKeySetView {
 
     @Override
     public Spliterator<Object> spliterator() {
-        return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.DISTINCT);
+        return map.spliteratorOf(this, Spliterator.ORDERED | Spliterator.DISTINCT);
     }
 }

@@ -1,6 +1,7 @@
 package io.zab.record.view;
 
 import io.zab.record.state.Key;
+import io.zab.record.state.Span;
 import io.zab.record.state.Tree;
 import io.zab.record.state.Tree.Node;
 import java.util.AbstractMap;
@@ -10,6 +11,8 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -149,23 +152,52 @@ sealed class MapView extends AbstractMap<Object, Object> permits SortedMapView {
 
     @Override
     public int size() {
-        Tree keys = entries.scan();
-        return Math.max(0, range.end(keys) - range.start(keys));
+        Span span = span();
+        entries.noteSize(span);
+        return span.countIn(entries.keys());
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return outermost(span(), true, false) == null;
     }
 
     @Override
     public void clear() {
-        if (range.equals(Range.ALL)) {
-            entries.clear();
-            return;
+        entries.clear(span());
+    }
+
+    Span span() {
+        return range.spanIn(entries);
+    }
+
+    /** Returns the lowest or highest entry of a range. That depends on the gap before it, and on its presence or its value. */
+    @Nullable
+    Node outermost(Span span, boolean lowest, boolean withValue) {
+        Tree keys = entries.keys();
+        int position = lowest ? span.start(keys) : span.end(keys) - 1;
+        Node node = position >= 0 && position < keys.size() ? keys.at(position) : null;
+        Key key = node == null ? null : node.key();
+        if (key == null || !span.contains(key)) {
+            entries.noteContents(span);
+            return null;
+        } else if (withValue) {
+            entries.noteContents(lowest ? span.until(Span.after(key)) : span.from(key));
+        } else if (entries.notesReads()) {
+            entries.noteContents(lowest ? span.until(key) : span.from(Span.after(key)));
+            entries.noteSize(Span.of(key));
         }
-        for (Iterator<Key> keys = cursor(Node::key); keys.hasNext(); keys.remove()) {
-            keys.next();
-        }
+        return node;
     }
 
     <T> Iterator<T> cursor(Function<Node, T> element) {
-        return new Cursor<>(entries, range, descending, element);
+        return new Cursor<>(entries, span(), descending, element);
+    }
+
+    <T> Spliterator<T> spliteratorOf(Collection<T> view, int characteristics) {
+        return entries.notesReads()
+                ? new Unsized<>(view, characteristics)
+                : Spliterators.spliterator(view, characteristics);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.zab.record.view;
 
 import io.zab.codec.KeyPattern;
 import io.zab.record.state.Key;
-import io.zab.record.state.Tree;
+import io.zab.record.state.Span;
 import org.jspecify.annotations.Nullable;
 
 /** The bounds of a view, in ascending order. A null bound is none. */
@@ -39,13 +39,20 @@ record Range(@Nullable Bound low, @Nullable Bound high) {
         return new Range(from == null ? low : from, to == null ? high : to);
     }
 
-    /** Returns the index of the first key in this range. */
-    int start(Tree keys) {
-        return low == null ? 0 : EquivalentKeys.countBelow(keys, low.key(), !low.inclusive());
+    /** Returns the bytes that bound the present keys of this range. */
+    Span spanIn(Entries entries) {
+        if (low == null && high == null) {
+            return Span.ALL;
+        }
+        return new Span(
+                low == null ? Span.ALL.low() : EquivalentKeys.edge(entries, low.key(), !low.inclusive()),
+                high == null ? null : EquivalentKeys.edge(entries, high.key(), high.inclusive()));
     }
 
-    /** Returns the index after the last key in this range. It is below the start if equal bounds exclude a key. */
-    int end(Tree keys) {
-        return high == null ? keys.size() : EquivalentKeys.countBelow(keys, high.key(), high.inclusive());
+    /** Returns bytes that bound every key that this range can have. */
+    Span outerSpan() {
+        return new Span(
+                low == null ? Span.ALL.low() : EquivalentKeys.around(low.key()).low(),
+                high == null ? null : EquivalentKeys.around(high.key()).high());
     }
 }

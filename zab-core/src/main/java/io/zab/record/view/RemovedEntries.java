@@ -1,8 +1,12 @@
 package io.zab.record.view;
 
 import io.zab.record.state.Key;
+import io.zab.record.state.Span;
+import io.zab.record.state.Spans;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,10 @@ final class RemovedEntries {
 
     private final Map<Key, Removal> latest = new HashMap<>();
     private int iteratedAt;
-    private int firstClearedAt = -1;
+    private final Spans cleared = new Spans();
+
+    /** When each piece of {@link #cleared} was first cleared, by its lowest key. */
+    private final NavigableMap<Key, Integer> clearedAt = new TreeMap<>();
 
     void onIterator(int now) {
         iteratedAt = now;
@@ -41,11 +48,10 @@ final class RemovedEntries {
         }
     }
 
-    /** Reports the removal of all keys that the function has not used. */
-    void onCleared(int now) {
-        if (firstClearedAt < 0) {
-            firstClearedAt = now;
-        }
+    /** Reports the removal of a range's keys that the function has not used. */
+    void onCleared(Span span, int now) {
+        cleared.outside(span).forEach(piece -> clearedAt.put(piece.low(), now));
+        cleared.add(span);
     }
 
     /** Returns the removal of the entry that a key had at a time, or null if the map still has that entry. */
@@ -55,6 +61,7 @@ final class RemovedEntries {
         for (Removal each = latest.get(key); each != null && each.at > then; each = each.earlier) {
             first = each;
         }
+        int firstClearedAt = cleared.contains(key) ? clearedAt.floorEntry(key).getValue() : -1;
         if (firstClearedAt <= then || (first != null && first.at <= firstClearedAt)) {
             return first;
         }

@@ -18,7 +18,9 @@ final class SortedKeySetView extends KeySetView implements NavigableSet<Object> 
 
     @Override
     public Spliterator<Object> spliterator() {
-        return NavigableSet.super.spliterator();
+        return map.entries().notesReads()
+                ? new Unsized<>(this, Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.SORTED)
+                : NavigableSet.super.spliterator();
     }
 
     private @Nullable Object poll(@Nullable Node node) {
@@ -53,12 +55,12 @@ final class SortedKeySetView extends KeySetView implements NavigableSet<Object> 
 
     @Override
     public @Nullable Object pollFirst() {
-        return poll(map.end(true));
+        return poll(map.end(true, true));
     }
 
     @Override
     public @Nullable Object pollLast() {
-        return poll(map.end(false));
+        return poll(map.end(false, true));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.zab.record.view;
 
 import io.zab.codec.KeyPattern;
-import io.zab.record.state.Tree;
 import io.zab.record.state.Tree.Node;
 import io.zab.record.view.Range.Bound;
 import java.util.Collections;
@@ -47,24 +46,16 @@ final class SortedMapView extends MapView implements NavigableMap<Object, Object
 
     /** Returns the first or last entry in this view's order. */
     @Nullable
-    Node end(boolean first) {
-        Tree keys = entries.scan();
-        return outermost(keys, range.start(keys), range.end(keys), first != descending);
+    Node end(boolean first, boolean withValue) {
+        return outermost(span(), first != descending, withValue);
     }
 
     /** Returns the nearest entry after or before a key in this view's order. */
-    private @Nullable Node nearest(Object key, boolean after, boolean inclusive) {
+    private @Nullable Node nearest(Object key, boolean after, boolean inclusive, boolean withValue) {
         KeyPattern bound = patternOf(key);
-        Tree keys = entries.scan();
-        int start = range.start(keys);
-        int end = range.end(keys);
         return after != descending
-                ? outermost(keys, Math.max(start, EquivalentKeys.countBelow(keys, bound, !inclusive)), end, true)
-                : outermost(keys, start, Math.min(end, EquivalentKeys.countBelow(keys, bound, inclusive)), false);
-    }
-
-    private static @Nullable Node outermost(Tree keys, int start, int end, boolean lowest) {
-        return start >= end ? null : keys.at(lowest ? start : end - 1);
+                ? outermost(span().from(EquivalentKeys.edge(entries, bound, !inclusive)), true, withValue)
+                : outermost(span().until(EquivalentKeys.edge(entries, bound, inclusive)), false, withValue);
     }
 
     private @Nullable Object keyOf(@Nullable Node node) {
@@ -93,72 +84,72 @@ final class SortedMapView extends MapView implements NavigableMap<Object, Object
 
     @Override
     public Object firstKey() {
-        return existing(end(true));
+        return existing(end(true, false));
     }
 
     @Override
     public Object lastKey() {
-        return existing(end(false));
+        return existing(end(false, false));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> firstEntry() {
-        return entryOf(end(true));
+        return entryOf(end(true, true));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> lastEntry() {
-        return entryOf(end(false));
+        return entryOf(end(false, true));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> pollFirstEntry() {
-        return poll(end(true));
+        return poll(end(true, true));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> pollLastEntry() {
-        return poll(end(false));
+        return poll(end(false, true));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> lowerEntry(Object key) {
-        return entryOf(nearest(key, false, false));
+        return entryOf(nearest(key, false, false, true));
     }
 
     @Override
     public @Nullable Object lowerKey(Object key) {
-        return keyOf(nearest(key, false, false));
+        return keyOf(nearest(key, false, false, false));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> floorEntry(Object key) {
-        return entryOf(nearest(key, false, true));
+        return entryOf(nearest(key, false, true, true));
     }
 
     @Override
     public @Nullable Object floorKey(Object key) {
-        return keyOf(nearest(key, false, true));
+        return keyOf(nearest(key, false, true, false));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> ceilingEntry(Object key) {
-        return entryOf(nearest(key, true, true));
+        return entryOf(nearest(key, true, true, true));
     }
 
     @Override
     public @Nullable Object ceilingKey(Object key) {
-        return keyOf(nearest(key, true, true));
+        return keyOf(nearest(key, true, true, false));
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> higherEntry(Object key) {
-        return entryOf(nearest(key, true, false));
+        return entryOf(nearest(key, true, false, true));
     }
 
     @Override
     public @Nullable Object higherKey(Object key) {
-        return keyOf(nearest(key, true, false));
+        return keyOf(nearest(key, true, false, false));
     }
 
     // ---- Views

@@ -3,7 +3,6 @@ package io.zab.record.view;
 import java.util.AbstractCollection;
 import java.util.Iterator;
 import java.util.Spliterator;
-import java.util.Spliterators;
 
 /** The values of a {@link MapView}, in the order of their keys. */
 final class ValuesView extends AbstractCollection<Object> {
@@ -20,12 +19,17 @@ final class ValuesView extends AbstractCollection<Object> {
 
     @Override
     public Spliterator<Object> spliterator() {
-        return Spliterators.spliterator(this, Spliterator.ORDERED);
+        return map.spliteratorOf(this, Spliterator.ORDERED);
     }
 
     @Override
     public int size() {
         return map.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return map.isEmpty();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.zab.record.view;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Key;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,12 @@ import java.util.function.Predicate;
 
 /** Creates the read-only instances of a record. */
 public final class Views {
-    /** One map of a record, or a range of it. */
-    public record Selection(int map, Predicate<Key> range) {}
+    /**
+     * One map of a record, or a range of it.
+     *
+     * @param bounds they enclose every key of the range, and may enclose a few more
+     */
+    public record Selection(int map, Span bounds, Predicate<Key> range) {}
 
     private Views() {}
 
@@ -37,7 +42,7 @@ public final class Views {
     public static <S> Selection select(RecordSchema<S> schema, Function<? super S, ? extends Map<?, ?>> selector) {
         if (selector.apply(of(schema, RecordState.EMPTY, ReadObserver.NONE)) instanceof MapView view
                 && view.entries() instanceof Frozen frozen) {
-            return new Selection(frozen.map(), view.range()::contains);
+            return new Selection(frozen.map(), view.range().outerSpan(), view.range()::contains);
         }
         throw new IllegalArgumentException("The function of watch must return one of the record's maps, or a subMap,"
                 + " headMap or tailMap of one. Filter or convert the entries in the listener");

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,8 +38,7 @@ public final class MountedRecord<S> implements MountListener {
     private final RecordSchema<S> schema;
     private final PatchCodec codec;
     private final RecordMachine machine;
-    private final Map<Long, Watch> watches = new ConcurrentSkipListMap<>();
-    private final AtomicLong watchNumbers = new AtomicLong();
+    private final OpenWatches watches = new OpenWatches();
     private volatile @Nullable Running<S> running;
 
     public MountedRecord(String name, Class<S> type) {
@@ -104,12 +101,13 @@ public final class MountedRecord<S> implements MountListener {
             Function<? super S, ? extends Map<?, ?>> selector, BiConsumer<Object, Optional<Object>> listener) {
         Views.Selection selection = Views.select(schema, selector);
         Watch watch = new Watch(schema.maps().get(selection.map()), selection, listener);
-        long number = watchNumbers.incrementAndGet();
-        watches.put(number, watch);
+        long number = watches.open(watch);
         startWatches();
         return () -> {
-            watch.close();
-            watches.remove(number);
+            watches.close(number);
+            if (running instanceof Running<S> started) {
+                started.watches.worker.wake();
+            }
         };
     }
 
@@ -155,7 +153,7 @@ public final class MountedRecord<S> implements MountListener {
                 host,
                 new Updater<>(host, name, label, schema, machine),
                 new Waiters<>(host, name, label, schema, served),
-                new Watches(host, name, label, watches.values(), served));
+                new Watches(host, name, label, watches, served));
         running = started;
         started.updater.worker.start();
         startWatches();
@@ -188,7 +186,7 @@ public final class MountedRecord<S> implements MountListener {
     }
 
     private void stop(Running<S> started) {
-        watches.values().forEach(Watch::close);
+        watches.closeAll();
         started.workers().forEach(Worker::close);
         started.host.callbacks().deadlines().abortAll();
     }

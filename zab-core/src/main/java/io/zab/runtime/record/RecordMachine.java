@@ -7,10 +7,10 @@ import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.codec.CodecLayout;
+import io.zab.record.state.Decision;
 import io.zab.record.state.Patch;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.StateFormat;
-import io.zab.record.state.Verdict;
 import io.zab.runtime.mount.VersionedRestore;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of a replicated record. Any thread may read its latest state. */
-public final class RecordMachine implements TypedStateMachine<Patch, Verdict>, SizedState, VersionedRestore {
+public final class RecordMachine implements TypedStateMachine<Patch, Decision>, SizedState, VersionedRestore {
     /** The last byte is the format's version. */
     private static final int SNAPSHOT_MAGIC = 0xD7524301;
 
@@ -48,14 +48,14 @@ public final class RecordMachine implements TypedStateMachine<Patch, Verdict>, S
     }
 
     @Override
-    public Verdict apply(Patch patch, Transaction transaction) {
+    public Decision apply(Patch patch, Transaction transaction) {
         RecordState.Applied applied = state().apply(
                         patch,
                         transaction.proposer().value(),
                         transaction.leaderTime().toEpochMilli());
         head = applied.state();
         onChange.run();
-        return applied.verdict();
+        return applied.decision();
     }
 
     @Override

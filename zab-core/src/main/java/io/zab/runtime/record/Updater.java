@@ -8,6 +8,7 @@ import io.zab.ZabException;
 import io.zab.codec.RecordSchema;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.control.Standing;
+import io.zab.record.state.Decision;
 import io.zab.record.state.Patch;
 import io.zab.record.state.PatchFormat;
 import io.zab.record.state.RecordState;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects a record's {@link Proposer} to its callers and its node. One thread runs the proposer and all functions. */
 final class Updater<S> implements Driver<S> {
-    private static final Duration RESIGN_DEADLINE = Duration.ofSeconds(1);
+    private static final Duration SIGNAL_DEADLINE = Duration.ofSeconds(1);
 
     final RecordHost host;
     final OpenCalls<UpdateCall<S>> calls;
@@ -68,6 +69,19 @@ final class Updater<S> implements Driver<S> {
         this.worker = new Worker(host, name + "-update", stall, this::step);
         this.lane = host.waitsForRoom() ? Lane.DIRECT_WAITING : Lane.DIRECT;
         this.proposer = new Proposer<>(schema, this, self, new SecureRandom().nextLong());
+        host.callbacks().deadlines().addCheck(this::renewTurn);
+    }
+
+    /** Protocol thread, because the record's own may be in the slow function that needs the turn. */
+    private void renewTurn(long now) {
+        if (machine.head() instanceof RecordState head && proposer.renewal().isDue(head.turns(), now)) {
+            signal(Patch.RENEWAL);
+        }
+    }
+
+    /** Proposes a command that concerns only this node's turn. If it fails, the turn expires. */
+    private void signal(Patch patch) {
+        var _ = host.propose(PatchFormat.encode(patch), 1, SIGNAL_DEADLINE, Lane.DIRECT, () -> Footprint.RELEASE);
     }
 
     /** Any thread. */
@@ -107,10 +121,8 @@ final class Updater<S> implements Driver<S> {
         RecordState head = machine.head();
         boolean hasTurn = head != null && head.turns().contains(self);
         if ((mayLose || hasTurn) && board.peer().established() && !Worker.isInUpdate()) {
-            // A command without reads wins, and so ends this node's turn. The others would wait for twice its longest
-            // function.
-            byte[] empty = PatchFormat.encode(new Patch(new SecureRandom().nextLong(), false, 0, 0, List.of()));
-            var _ = host.propose(empty, 1, RESIGN_DEADLINE, Lane.DIRECT, () -> Footprint.RELEASE);
+            // A command without reads wins, and so ends this node's turn.
+            signal(new Patch(new SecureRandom().nextLong(), false, 0, 0, List.of()));
         }
     }
 
@@ -203,6 +215,16 @@ final class Updater<S> implements Driver<S> {
     }
 
     @Override
+    public boolean isFormat2Active() {
+        return host.isFormat2Active();
+    }
+
+    @Override
+    public long renewalGapNanos() {
+        return host.timeouts().heartbeat().toNanos();
+    }
+
+    @Override
     public Capacity capacity() {
         ZabException problem = host.refuseGrowth();
         return host.heap().capacity(problem == null ? null : new Capacity.LowDisk(problem, Footprint.BYTES_MAX));
@@ -218,9 +240,9 @@ final class Updater<S> implements Driver<S> {
         long start = System.nanoTime();
         Duration deadline = Duration.ofNanos(attempt.deadlineNanos() - start);
         Supplier<Footprint> footprint = () -> attempt.addsNothing() ? Footprint.DELETION : Footprint.GROWTH;
-        whenDone(host.propose(attempt.command(), 1, deadline, lane, footprint), (verdict, failure) -> {
+        whenDone(host.propose(attempt.command(), 1, deadline, lane, footprint), (result, failure) -> {
             long took = System.nanoTime() - start;
-            if (verdict == Verdict.WON) {
+            if (result instanceof Decision decision && decision.verdict() == Verdict.WON) {
                 returning.onAnswer(attempt.runs().size(), took, start + took);
                 // Answering here saves a thread's wake-up, and does not wait for a slow function.
                 boolean parks = answerAll(attempt.runs());

@@ -80,7 +80,7 @@ final class Waiters<S> {
     private final RecordHost host;
     private final RecordSchema<S> schema;
     private final ServedState served;
-    private final ReadIndex<Waiter> index = new ReadIndex<>();
+    private final ChangeIndex<Waiter> index = new ChangeIndex<>();
     private final Queue<Waiter> ended = new ConcurrentLinkedQueue<>();
 
     private final List<Waiter> awaitingBarrier = new ArrayList<>();
@@ -189,7 +189,7 @@ final class Waiters<S> {
         if (waiter.isDecided()) {
             return;
         }
-        ReadIndex.Reads reads = new ReadIndex.Reads();
+        ConditionReads reads = new ConditionReads();
         Optional<?> result;
         worker.calls.begin(waiter, reads::revoke);
         try {
@@ -204,7 +204,7 @@ final class Waiters<S> {
             reads.close();
         }
         if (result.isEmpty()) {
-            index.add(waiter, reads);
+            index.add(waiter, reads.targets());
         } else if (waiter.decide(result.get())) {
             host.callbacks().deliver(List.of(waiter));
         }

@@ -11,12 +11,11 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** One call of {@code watch}. It keeps the version of the map that it has reported, and no queue. */
+/** One call of {@code watch}. It keeps neither a state nor a queue. */
 final class Watch {
     private final MapCodec codec;
     private final Selection selection;
     private final BiConsumer<Object, Optional<Object>> listener;
-    private Tree reported = Tree.empty();
     private volatile boolean closed;
 
     Watch(MapCodec codec, Selection selection, BiConsumer<Object, Optional<Object>> listener) {
@@ -29,15 +28,18 @@ final class Watch {
         return codec.name();
     }
 
+    /** Returns the range whose changes it may report. */
+    ChangeIndex.Target target() {
+        return new ChangeIndex.Target(selection.map(), selection.bounds());
+    }
+
     void close() {
         closed = true;
     }
 
-    /** Reports the changes since the last call, in the order of their keys. {@code caller} runs each call of the listener. */
-    void report(RecordState head, Consumer<Runnable> caller) {
-        Tree before = reported;
-        reported = head.table(selection.map()).entries();
-        for (Tree.Difference difference : before.differences(reported, null, null)) {
+    /** Reports the changes between two states, in the order of their keys. {@code caller} runs each call of the listener. */
+    void report(RecordState before, RecordState after, Consumer<Runnable> caller) {
+        for (Tree.Difference difference : target().changes(before, after)) {
             Key key = difference.key();
             if (closed) {
                 return;

@@ -1,18 +1,27 @@
 package io.zab.runtime.record;
 
 import io.zab.record.state.RecordState;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs the listeners of a record's watches, one at a time, on one thread. */
 final class Watches {
+    /** So many watches get their first report before the others get their changes again. */
+    private static final int STARTS_PER_STEP = 64;
+
     final Worker worker;
     private final RecordHost host;
-    private final Collection<Watch> open;
+    private final OpenWatches open;
     private final ServedState served;
+    private final ChangeIndex<Watch> index = new ChangeIndex<>();
+    private final List<Watch> starting = new ArrayList<>();
+
+    /** The state that all indexed watches have reported. */
+    private RecordState reported = RecordState.EMPTY;
+
     private boolean loggedInStep;
 
-    /** @param open a concurrent collection */
-    Watches(RecordHost host, String name, String label, Collection<Watch> open, ServedState served) {
+    Watches(RecordHost host, String name, String label, OpenWatches open, ServedState served) {
         this.host = host;
         this.open = open;
         this.served = served;
@@ -30,14 +39,29 @@ final class Watches {
 
     private long step() {
         loggedInStep = false;
-        for (Watch watch : open) {
-            RecordState head = served.get();
-            if (head == null) {
-                break;
-            }
-            watch.report(head, listener -> call(watch, listener));
+        for (Watch watch = open.pollClosed(); watch != null; watch = open.pollClosed()) {
+            index.remove(watch);
+            starting.remove(watch);
         }
-        return Worker.IDLE;
+        while (starting.size() < STARTS_PER_STEP && open.pollOpened() instanceof Watch opened) {
+            starting.add(opened);
+        }
+        RecordState head =
+                served.get(); // It is read after them, so that none begins with a state from before its call.
+        if (head == null) {
+            return Worker.IDLE;
+        }
+        for (Watch watch : index.affectedBy(reported, head)) {
+            watch.report(reported, head, listener -> call(watch, listener));
+        }
+        reported = index.isEmpty() && starting.isEmpty() ? RecordState.EMPTY : head;
+        for (Watch watch : starting) {
+            index.add(watch, List.of(watch.target()));
+            watch.report(RecordState.EMPTY, head, listener -> call(watch, listener));
+        }
+        boolean more = starting.size() == STARTS_PER_STEP;
+        starting.clear();
+        return more ? 0 : Worker.IDLE;
     }
 
     private void call(Watch watch, Runnable listener) {

@@ -25,11 +25,12 @@ class RecordFormatTest {
             0,
             250,
             List.of(
-                    new Part(0, true, false, List.of()),
+                    new Part(0, true, List.of(), List.of(), List.of()),
                     new Part(
                             1,
                             false,
-                            true,
+                            List.of(),
+                            List.of(Span.ALL),
                             List.of(new Step(A, Seen.NOTHING, true, new byte[] {7}), Step.read(B, Seen.ABSENT)))));
 
     private static final byte[] PATCH_BYTES = bytes("""
@@ -66,6 +67,33 @@ class RecordFormatTest {
     }
 
     @Test
+    void commandWithRangesKeepsItsBytes() throws IOException {
+        List<RangeRead> ranges = List.of(new RangeRead(new Span(A, B), false, 1), new RangeRead(Span.ALL, true, 3));
+        Patch patch =
+                new Patch(9, true, 4, 250, List.of(new Part(1, false, ranges, List.of(new Span(B, null)), List.of())));
+        byte[] expected = bytes("""
+                d702 0000000000000009 01 0000000000000004 000000fa 01
+                01 0c
+                00000002  01 00000001 61 00000001 62 00000001  02 00000000 00000003
+                00000001  00 00000001 62
+                00000000
+                """);
+
+        assertThat(PatchFormat.encode(patch)).isEqualTo(expected);
+        assertThat(PatchFormat.decode(ByteBuffer.wrap(expected))).isEqualTo(patch);
+        expected[1] = 1;
+        assertThatIOException().isThrownBy(() -> PatchFormat.decode(ByteBuffer.wrap(expected)));
+    }
+
+    @Test
+    void renewalKeepsItsBytes() throws IOException {
+        byte[] expected = bytes("d702 0000000000000000 02 0000000000000000 00000000 00");
+
+        assertThat(PatchFormat.encode(Patch.RENEWAL)).isEqualTo(expected);
+        assertThat(PatchFormat.decode(ByteBuffer.wrap(expected))).isEqualTo(Patch.RENEWAL);
+    }
+
+    @Test
     void commandOfAnotherLengthOrCodecIsRefused() {
         for (int length = 0; length <= PATCH_BYTES.length + 1; length++) {
             ByteBuffer other = ByteBuffer.wrap(
@@ -78,8 +106,7 @@ class RecordFormatTest {
 
     @Test
     void stateKeepsItsBytes() throws IOException {
-        Patch stale =
-                new Patch(5, false, 0, 300, List.of(new Part(1, false, false, List.of(Step.read(A, Seen.ABSENT)))));
+        Patch stale = new Patch(5, false, 0, 300, List.of(Part.ofKeys(1, List.of(Step.read(A, Seen.ABSENT)))));
         RecordState state = RecordState.EMPTY
                 .apply(PATCH, 2, 500)
                 .state()

@@ -8,6 +8,7 @@ import io.zab.codec.RecordSchema;
 import io.zab.record.state.Part;
 import io.zab.record.state.Patch;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Span;
 import io.zab.record.state.StateFormat;
 import io.zab.record.state.Verdict;
 import java.io.ByteArrayInputStream;
@@ -129,7 +130,7 @@ class AdmissionTest {
         arrivals.add(call);
         proposer.advance(head);
 
-        List<Part> clear = List.of(new Part(0, false, true, List.of()));
+        List<Part> clear = List.of(new Part(0, false, List.of(), List.of(Span.ALL), List.of()));
         head = head.apply(new Patch(1, false, head.revision(), 250, clear), 2, 0)
                 .state();
         settle();
@@ -194,10 +195,10 @@ class AdmissionTest {
 
     @Test
     void lowDiskSplitsManyDeletionsAndRefusesOneThatIsTooLarge() {
-        store(900, 1);
+        store(1500, 1);
         lowDisk = LOW;
         won.clear();
-        Call all = new Call(shop -> shop.orders().keySet().removeIf(key -> key >= 300));
+        Call all = new Call(shop -> shop.orders().keySet().removeIf(key -> key >= 300 && key % 2 == 0));
         arrivals.add(all);
         List<Consumer<Shop>> updates = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -303,6 +304,16 @@ class AdmissionTest {
         @Override
         public int payloadBytesMax() {
             return 64 << 10;
+        }
+
+        @Override
+        public boolean isFormat2Active() {
+            return true;
+        }
+
+        @Override
+        public long renewalGapNanos() {
+            return 0;
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.zab.record.state.Part;
 import io.zab.record.state.Patch;
 import io.zab.record.state.PatchFormat;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Span;
 import io.zab.record.state.Verdict;
 import io.zab.record.view.Workspace;
 import java.io.IOException;
@@ -33,6 +34,67 @@ class ProposerTest {
     private final List<Update<Names>> answered = new ArrayList<>();
     private final Proposer<Names> proposer = new Proposer<>(RecordSchema.of(Names.class), new Node(), 1, 100);
     private RecordState head = RecordState.EMPTY;
+    private boolean format2 = true;
+    private long now;
+
+    /** Lets a function of 8 s lose, so that this node has the turn. */
+    private void loseSlowly() throws IOException {
+        Attempt<Names> attempt = send(new Call(names -> {
+            now += 8_000_000_000L;
+            names.all().add("a");
+        }));
+        addOnAnotherNode("a");
+        assertThat(apply(attempt)).isEqualTo(Verdict.STALE);
+        proposer.onLost(attempt, 0);
+    }
+
+    private Verdict removeOnAnotherNodeAt(long millis) {
+        Workspace<Names> workspace =
+                new Workspace<>(RecordSchema.of(Names.class), new Batch<>(new Overlay(head), true));
+        workspace.run(names -> names.all().remove("a"));
+        Patch patch = new Patch(
+                1, false, head.revision(), 250, workspace.effects(1024, 1).parts());
+        return head.apply(patch, 2, millis).verdict();
+    }
+
+    @Test
+    void turnOfANodeThatDoesNotRenewItEndsAfterASecond() throws IOException {
+        loseSlowly();
+
+        assertThat(removeOnAnotherNodeAt(999)).isEqualTo(Verdict.BLOCKED);
+        assertThat(removeOnAnotherNodeAt(1000)).isEqualTo(Verdict.WON);
+    }
+
+    @Test
+    void liveNodeRenewsItsTurnForAboutTwiceItsLastAttempt() throws IOException {
+        loseSlowly();
+
+        long millis = 0;
+        for (; millis < 60_000 && removeOnAnotherNodeAt(millis) == Verdict.BLOCKED; millis += 100) {
+            if (proposer.renewal().isDue(head.turns(), now + millis * 1_000_000)) {
+                head = head.apply(Patch.RENEWAL, 1, millis).state();
+            }
+        }
+
+        assertThat(millis).isBetween(16_000L, 17_000L);
+    }
+
+    @Test
+    void renewalOfAnotherNodeDoesNotProlongATurn() throws IOException {
+        loseSlowly();
+        head = head.apply(Patch.RENEWAL, 3, 900).state();
+
+        assertThat(removeOnAnotherNodeAt(1000)).isEqualTo(Verdict.WON);
+    }
+
+    @Test
+    void beforeFormat2ACommandAsksForItsWholeTurnAndIsNeverRenewed() throws IOException {
+        format2 = false;
+        loseSlowly();
+
+        assertThat(head.turns().turnMillis()).isEqualTo(16_000);
+        assertThat(proposer.renewal().isDue(head.turns(), now)).isFalse();
+    }
 
     @Test
     void updateDoesNotRunAgainAfterALaterOneOfItsCommandThatMayHaveWon() {
@@ -169,13 +231,14 @@ class ProposerTest {
     }
 
     private void clearOnAnotherNode() {
-        List<Part> clear = List.of(new Part(0, false, true, List.of()));
+        List<Part> clear = List.of(new Part(0, false, List.of(), List.of(Span.ALL), List.of()));
         head = head.apply(new Patch(1, false, head.revision(), 250, clear), 2, 0)
                 .state();
     }
 
     private void addOnAnotherNode(String name) {
-        Workspace<Names> workspace = new Workspace<>(RecordSchema.of(Names.class), new Batch<>(head, List.of()));
+        Workspace<Names> workspace =
+                new Workspace<>(RecordSchema.of(Names.class), new Batch<>(new Overlay(head), true));
         workspace.run(names -> names.all().add(name));
         List<Part> parts = workspace.effects(1024, 1).parts();
         head = head.apply(new Patch(1, false, head.revision(), 250, parts), 2, 0)
@@ -199,7 +262,7 @@ class ProposerTest {
 
         @Override
         public long deadlineNanos() {
-            return 10_000_000_000L;
+            return 100_000_000_000L;
         }
 
         @Override
@@ -222,12 +285,22 @@ class ProposerTest {
     private final class Node implements Driver<Names> {
         @Override
         public long nanoTime() {
-            return 0;
+            return now;
         }
 
         @Override
         public int payloadBytesMax() {
             return 1024;
+        }
+
+        @Override
+        public boolean isFormat2Active() {
+            return format2;
+        }
+
+        @Override
+        public long renewalGapNanos() {
+            return 0;
         }
 
         @Override

@@ -160,9 +160,9 @@ class EquivalentKeysTest {
         var book = new StoredRecord<>(Book.class);
 
         assertThat(book.update(all -> all.offers().put(BigDecimal.TEN, 1)).parts())
-                .allMatch(Part::scanned);
+                .allMatch(part -> part.ranges().size() == 1);
         assertThat(book.update(all -> all.offers().put(BigDecimal.TEN, 2)).parts())
-                .noneMatch(Part::scanned);
+                .allMatch(part -> !part.scanned() && part.ranges().isEmpty());
     }
 
     @Test

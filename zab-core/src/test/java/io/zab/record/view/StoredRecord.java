@@ -53,15 +53,7 @@ final class StoredRecord<S> implements Source {
     }
 
     private void apply(Part part) {
-        Tree entries = part.cleared() ? Tree.empty() : maps.get(part.map());
-        for (Step step : part.steps()) {
-            if (step.writes()) {
-                entries = step.value() == null
-                        ? entries.remove(step.key())
-                        : entries.put(step.key(), new Cell(1, step.value()));
-            }
-        }
-        maps.set(part.map(), entries);
+        maps.set(part.map(), part.applyTo(maps.get(part.map()), 1));
     }
 
     static long writesOf(Workspace.Effects effects) {

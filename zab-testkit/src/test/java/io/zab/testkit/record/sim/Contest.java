@@ -31,6 +31,9 @@ final class Contest {
     private static final long DISTANCE_NANOS = 100 * MILLISECOND;
     private static final long SLOW_NANOS = 400 * MILLISECOND;
 
+    /** It outlasts the turn that a command can ask for, so its node must renew that. */
+    private static final long VERY_SLOW_NANOS = 1500 * MILLISECOND;
+
     /** Long enough to end a batch, so that a slow function runs while that batch is in flight. */
     private static final long MEDIUM_NANOS = 25 * MILLISECOND;
 
@@ -107,7 +110,7 @@ final class Contest {
         if (kind != Kind.AMBUSH && run.oneIn(2)) {
             keepCalling(underdog, MEDIUM_NANOS);
         }
-        keepCalling(underdog, slow ? SLOW_NANOS : 0);
+        keepCalling(underdog, !slow ? 0 : kind == Kind.HOT_KEY && run.oneIn(2) ? VERY_SLOW_NANOS : SLOW_NANOS);
         await("enough answers on each node", () -> nodes.stream().allMatch(this::isServed), this::withdraw);
     }
 

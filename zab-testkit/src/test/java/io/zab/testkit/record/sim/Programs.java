@@ -77,7 +77,32 @@ final class Programs {
             at -> removeNext(at.keys().iterator()),
             at -> at.bags().firstEntry().getValue().add(at.value()),
             at -> done(() -> at.bags().values().forEach(bag -> bag.add(at.value()))),
-            at -> at.bags().toString());
+            at -> at.bags().toString(),
+            at -> at.map().lastKey(),
+            at -> at.map().firstEntry(),
+            at -> at.map().ceilingEntry(at.key()),
+            at -> at.map().lowerEntry(at.key()),
+            at -> at.map().floorKey(at.key()),
+            at -> at.map().values().isEmpty(),
+            at -> at.map().values().stream().findFirst(),
+            at -> at.map().entrySet().stream().limit(2).toList(),
+            at -> at.map().sequencedEntrySet().reversed().stream().anyMatch(entry -> entry.getValue() == 1),
+            at -> at.keys().stream().skip(1).findFirst(),
+            at -> at.keys().stream().count(),
+            at -> at.keys().pollLast(),
+            at -> at.keys().removeIf(_ -> true),
+            at -> clearBehind(at.map().keySet().iterator(), at.map()));
+
+    /** A size or a loop after a deletion depends only on what lies beside the deleted range. */
+    private static final List<Access> RANGES = List.of(
+            at -> done(at.range()::clear),
+            at -> done(at.range()::clear) + at.store.numbers().size(),
+            at -> done(at.range()::clear) + at.range(),
+            at -> at.range().size(),
+            at -> at.range().toString(),
+            at -> at.range().descendingMap().pollFirstEntry(),
+            at -> at.store.numbers().size(),
+            at -> at.store.numbers().put(at.key(), at.store.numbers().remove(at.key()) == null ? 0L : 1L));
 
     private static final List<Access> BULK = List.of(
             at -> done(at.map()::clear),
@@ -105,6 +130,7 @@ final class Programs {
         choose(KEY_READS, random.nextInt(1, 7));
         choose(KEY_WRITES, random.nextInt(2, 10));
         choose(SCANS, random.nextInt(3) == 0 ? 0 : random.nextInt(1, 5));
+        choose(RANGES, random.nextInt(2) == 0 ? 0 : random.nextInt(1, 6));
         choose(BULK, random.nextInt(3));
         // The maps would otherwise stay empty in some runs.
         accesses.add(at -> at.map().put(at.key(), at.value()));
@@ -126,7 +152,7 @@ final class Programs {
         return (store, salt) -> new Context(store, salted ? seed + salt : seed, keyCount).run(steps);
     }
 
-    private static Object done(Runnable action) {
+    private static String done(Runnable action) {
         action.run();
         return "done";
     }
@@ -135,6 +161,12 @@ final class Programs {
         Long key = keys.next();
         keys.remove();
         return key;
+    }
+
+    /** An iterator still knows its next key after that has been deleted. */
+    private static Object clearBehind(Iterator<Long> keys, Map<Long, Long> map) {
+        map.clear();
+        return keys.hasNext();
     }
 
     /** One run of a program. It chooses the maps, views, keys and values. */
@@ -175,6 +207,11 @@ final class Programs {
 
         NavigableMap<Long, Long> map() {
             return viewOf(random.nextInt(5) == 0 ? store.added() : store.numbers());
+        }
+
+        NavigableMap<Long, Long> range() {
+            long low = key();
+            return store.numbers().subMap(low, true, low + random.nextInt(4), true);
         }
 
         NavigableMap<Long, Bag> bags() {

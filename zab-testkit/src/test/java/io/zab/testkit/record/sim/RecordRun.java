@@ -6,6 +6,7 @@ import io.zab.Zxid;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Patch;
 import io.zab.record.state.RecordState;
+import io.zab.record.state.Span;
 import io.zab.record.state.Turns;
 import io.zab.record.state.Verdict;
 import io.zab.testkit.internal.model.Violation;
@@ -59,6 +60,7 @@ final class RecordRun implements Workload {
     private final long paceNanos;
     private final int burstMax;
     private final int activatesAtCall;
+    private final int format2AtCall;
 
     /** Whether commands have the simulator's wall clocks, of which one runs backwards, until the faults end. */
     private final boolean wrongClocks;
@@ -79,6 +81,7 @@ final class RecordRun implements Workload {
         paceNanos = MILLISECOND << random.nextInt(1, 5);
         burstMax = 1 << random.nextInt(4);
         activatesAtCall = random.nextInt(CALLS);
+        format2AtCall = oneIn(2) ? 0 : random.nextInt(CALLS);
         wrongClocks = oneIn(4);
         distanceNanos = oneIn(2) ? 0 : random.nextLong(40 * MILLISECOND);
     }
@@ -196,6 +199,7 @@ final class RecordRun implements Workload {
                     case STALE -> Activity.STALE_COMMANDS;
                     case BLOCKED -> Activity.BLOCKED_COMMANDS;
                     case ORPHANED -> Activity.ORPHANED_COMMANDS;
+                    case RENEWED -> Activity.RENEWED_TURNS;
                 });
         Turns before = turns;
         turns = applied.state().turns();
@@ -206,6 +210,14 @@ final class RecordRun implements Workload {
         }
         if (applied.verdict() == Verdict.WON) {
             model.onWon(patch, applied.state());
+            if (patch.parts().stream().anyMatch(part -> !part.ranges().isEmpty())) {
+                count(Activity.WINS_WITH_RANGES);
+            }
+            if (patch.parts().stream()
+                    .flatMap(part -> part.deletions().stream())
+                    .anyMatch(span -> !span.equals(Span.ALL))) {
+                count(Activity.RANGE_DELETIONS);
+            }
         }
         if (contest != null) {
             contest.onCommand();
@@ -232,6 +244,11 @@ final class RecordRun implements Workload {
     /** Whether version 2 is active. Each node learns that later. */
     boolean isActivated() {
         return calls > activatesAtCall || !faulty;
+    }
+
+    /** Whether all nodes can apply format 2. Each node learns that later. */
+    boolean isFormat2Agreed() {
+        return calls >= format2AtCall || !faulty;
     }
 
     /** Runs an action later, unless the run has settled by then. */

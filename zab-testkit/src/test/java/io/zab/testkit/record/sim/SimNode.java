@@ -37,6 +37,7 @@ final class SimNode implements ProcessClient, Driver<Store> {
     private static final long HOP_NANOS = 300_000;
     private static final long POLL_NANOS = 20 * RecordRun.MILLISECOND;
     private static final long GRACE_NANOS = 200 * RecordRun.MILLISECOND;
+    private static final long ROUND_NANOS = 100 * RecordRun.MILLISECOND;
     private static final Throwable REFUSED = new NotAppliedException("Not applied");
     private static final Throwable UNKNOWN = new OutcomeUnknownException("Outcome unknown");
 
@@ -62,6 +63,8 @@ final class SimNode implements ProcessClient, Driver<Store> {
     private long busyNanos;
     private long timers;
     private int version = 1;
+    private boolean format2;
+    private boolean renewing;
     private boolean closing;
     private boolean stepping;
     private boolean woken;
@@ -147,6 +150,11 @@ final class SimNode implements ProcessClient, Driver<Store> {
         if (run.isActivated() && run.oneIn(3)) {
             version = 2;
         }
+        format2 |= run.isFormat2Agreed() && (!run.isFaulty() || run.oneIn(3));
+        if (!renewing && proposer.renewal().isNeeded()) {
+            renewing = true;
+            renewLater();
+        }
         long paused = open.isEmpty() && !proposer.awaitsTurn() ? Proposer.IDLE : POLL_NANOS;
         long wait = isReady() ? proposer.advance(head) : paused;
         long busy = busyNanos;
@@ -175,6 +183,20 @@ final class SimNode implements ProcessClient, Driver<Store> {
         }
     }
 
+    /** Stands for the protocol's rounds, which go on while a function runs. */
+    private void renewLater() {
+        host.after(run.random.nextLong(ROUND_NANOS), () -> {
+            if (!closing && proposer.renewal().isDue(head.turns(), host.clock())) {
+                run.check(format2, "Format", "a renewal precedes format 2");
+                host.propose(PatchFormat.encode(Patch.RENEWAL), RecordRun.SECOND, () -> {}, _ -> {});
+            }
+            renewing = !closing && proposer.renewal().isNeeded() && head.turns().contains(id());
+            if (renewing) {
+                renewLater();
+            }
+        });
+    }
+
     private void report(Runnable outcome) {
         reports.add(outcome);
         wake();
@@ -198,6 +220,16 @@ final class SimNode implements ProcessClient, Driver<Store> {
     }
 
     @Override
+    public boolean isFormat2Active() {
+        return format2;
+    }
+
+    @Override
+    public long renewalGapNanos() {
+        return ROUND_NANOS;
+    }
+
+    @Override
     public Update<Store> poll() {
         return arrivals.poll();
     }
@@ -207,6 +239,7 @@ final class SimNode implements ProcessClient, Driver<Store> {
         byte[] command = attempt.command();
         run.check(command.length <= payloadBytesMax(), "PayloadLimit", "a command has %d bytes", command.length);
         Patch patch = decode(ByteBuffer.wrap(command));
+        run.check(format2 || command[1] == 1, "Format", "a command has format 2 before all nodes can apply it");
         run.model.onProposed(patch, attempt);
         run.note(
                 id(),
