@@ -6,6 +6,7 @@ import io.zab.message.Message;
 import io.zab.message.Promise;
 import io.zab.protocol.Mark;
 import io.zab.protocol.state.PeerContext;
+import io.zab.protocol.state.ReadPace;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 
@@ -21,8 +22,7 @@ import java.util.TreeSet;
  * <p>A follower may commit a record before the leader does. The round then also waits until the leader has committed
  * it, or until the replies show that no follower had (rule E3). So slow disks alone delay no read.
  *
- * <p>All requests that arrive during a round share the next one. It starts when that round ends, or after a heartbeat
- * interval, so that rounds overlap on slow links.
+ * <p>All requests that arrive during a round share the next one. {@link ReadPace} decides when it starts.
  *
  * <p>A follower's request proves as much as its heartbeat reply, but only for its own reads. If that follower and the leader are a
  * quorum, the request needs no round (rule E6).
@@ -37,6 +37,9 @@ final class ReadRounds {
     /** A session's latest request when the round with this heartbeat began. */
     record Request(long id, long heartbeat) {}
 
+    /** A request that needs no round, and the last zxid that any peer may have committed when it arrived. */
+    record Confirmed(long id, Zxid point) {}
+
     /** A round can wait for a stalled disk while the leader stays, so the rounds need a bound. */
     static final int ROUNDS_MAX = 32;
 
@@ -44,24 +47,31 @@ final class ReadRounds {
     private final Followers followers;
     private final LeaderReplication replication;
     private final Promise mine;
+    private final ReadPace pace;
     /** The rounds in flight, oldest first. */
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+
+    /** Whether a request has arrived since the last round began. */
+    private boolean requested;
 
     ReadRounds(PeerContext context, Followers followers, LeaderReplication replication, long epoch) {
         this.context = context;
         this.followers = followers;
         this.replication = replication;
         this.mine = new Promise(epoch, context.self);
+        this.pace = new ReadPace(context);
     }
 
     /** Records a request. The reply to {@code id} also answers the session's earlier requests. */
     void addRequest(FollowerProgress follower, long id) {
         follower.readRequested = Math.max(follower.readRequested, id);
+        requested = true;
         if (isQuorumWithLeader(follower)) {
-            follower.readConfirmed = id;
+            if (follower.readsConfirmed.size() == ROUNDS_MAX) {
+                follower.readsConfirmed.removeLast();
+            }
             // Without a heartbeat, no follower has reported its early commits (rule E3).
-            follower.readConfirmedPoint =
-                    Zxid.max(context.history.committed(), followers.earlyCommitBound(Long.MAX_VALUE));
+            follower.readsConfirmed.add(new Confirmed(id, Zxid.max(context.history.committed(), followers.earlyCommitBound(Long.MAX_VALUE))));
         }
     }
 
@@ -77,14 +87,20 @@ final class ReadRounds {
     /** A request whose point is not committed yet also joins a round, so slow disks still delay no read. */
     private void answerConfirmed() {
         for (FollowerProgress follower : followers.active()) {
-            long id = follower.readConfirmed;
-            if (id != 0 && !isQuorumWithLeader(follower)) {
-                follower.readConfirmed = 0; // The voters have begun to change, so the round decides.
-            } else if (id != 0 && !follower.readConfirmedPoint.isAfter(context.history.committed())) {
+            ArrayDeque<Confirmed> confirmed = follower.readsConfirmed;
+            if (!confirmed.isEmpty() && !isQuorumWithLeader(follower)) {
+                confirmed.clear(); // The voters have begun to change, so the rounds decide.
+            }
+            Confirmed last = null;
+            while (!confirmed.isEmpty() && !confirmed.getFirst().point.isAfter(context.history.committed())) {
+                last = confirmed.removeFirst();
+            }
+            if (last != null) {
+                long id = last.id;
                 follower.readInRound = Math.max(follower.readInRound, id);
                 follower.readsInRounds.removeIf(request -> request.id <= id);
                 context.effects.mark(Mark.READ_CONFIRMED_BY_ITS_REQUEST);
-                answer(follower, id, follower.readConfirmedPoint);
+                answer(follower, id, last.point);
             }
         }
     }
@@ -94,9 +110,10 @@ final class ReadRounds {
      * sends its heartbeat.
      */
     void begin() {
-        if (!mayBegin()) {
+        if (!requested || rounds.size() == ROUNDS_MAX || !pace.mayStart(rounds.size())) {
             return;
         }
+        requested = false;
         int askers = 0;
         long heartbeat = 0;
         for (FollowerProgress follower : followers.active()) {
@@ -114,14 +131,9 @@ final class ReadRounds {
             context.effects.mark(Mark.READS_SHARED_A_ROUND);
         }
         Zxid point = Zxid.max(context.history.committed(), followers.earlyCommitBound(heartbeat));
+        pace.onStart();
         rounds.add(new Round(point, heartbeat, context.protocolNanos()));
         confirm(); // A single-node cluster confirms at once.
-    }
-
-    private boolean mayBegin() {
-        long interval = context.settings.timings().heartbeat().toNanos();
-        return rounds.isEmpty()
-                || (rounds.size() < ROUNDS_MAX && context.protocolNanos() - rounds.getLast().beganAt >= interval);
     }
 
     /**
@@ -131,7 +143,7 @@ final class ReadRounds {
     void confirm() {
         answerConfirmed();
         while (!rounds.isEmpty() && tryAnswer(rounds.getFirst())) {
-            rounds.removeFirst();
+            pace.onReply(rounds.removeFirst().beganAt);
         }
     }
 
@@ -171,9 +183,7 @@ final class ReadRounds {
     }
 
     private void answer(FollowerProgress follower, long id, Zxid point) {
-        if (follower.readConfirmed <= id) {
-            follower.readConfirmed = 0;
-        }
+        follower.readsConfirmed.removeIf(request -> request.id <= id);
         if (follower == followers.own()) {
             context.barriers.onAnswered(id, point);
         } else {

@@ -22,8 +22,7 @@ import java.util.Map;
  * </pre>
  *
  * <p>Reads that arrive while a read index request is in flight share the next one, so thousands of reads cost only a few
- * round trips. They wait for the reply for at most a heartbeat interval. Then the requests overlap, because a lease
- * renewal cannot afford two slow requests in a row.
+ * round trips. {@link ReadPace} decides when that one starts.
  *
  * <p>Invariant (S27): a read gets its index only from a reply to a request that started after the read began. Ids rise,
  * so that is the read's own request or one with a higher id.
@@ -40,6 +39,7 @@ public final class ReadBarriers {
     private static final long DEADLINE_CHECK_NANOS = 20_000_000;
 
     private final PeerContext context;
+    private final ReadPace pace;
     private List<ReadRequest> waiting = new ArrayList<>();
     /** The read index requests in flight, by rising id. None is empty, so the node's permits bound them. */
     private final ArrayDeque<Asked> asked = new ArrayDeque<>();
@@ -62,6 +62,7 @@ public final class ReadBarriers {
 
     ReadBarriers(PeerContext context) {
         this.context = context;
+        this.pace = new ReadPace(context);
     }
 
     /** Adds a linearizable read. */
@@ -93,8 +94,9 @@ public final class ReadBarriers {
         }
     }
 
-    public boolean isAsking() {
-        return !asked.isEmpty();
+    /** Returns whether a new read needs no round of its own. Where requests overlap, the first waiting read must set the timer. */
+    public boolean delaysNewReads() {
+        return !asked.isEmpty() && !(waiting.isEmpty() && pace.overlaps(asked.size()));
     }
 
     public int unanswered() {
@@ -112,9 +114,7 @@ public final class ReadBarriers {
      * established leader. Returns 0 if no read is waiting or a recent request is in flight.
      */
     public long startRequest() {
-        long heartbeat = context.settings.timings().heartbeat().toNanos();
-        if (waiting.isEmpty()
-                || (!asked.isEmpty() && context.protocolNanos() - asked.getLast().startedAt < heartbeat)) {
+        if (waiting.isEmpty() || !pace.mayStart(asked.size())) {
             return 0;
         }
         if (waiting.size() > 1) {
@@ -124,6 +124,7 @@ public final class ReadBarriers {
             context.effects.mark(Mark.READ_ASKED_AGAIN);
             resending = false;
         }
+        pace.onStart();
         asked.add(new Asked(++lastId, context.protocolNanos(), waiting));
         waiting = new ArrayList<>();
         return lastId;
@@ -132,6 +133,7 @@ public final class ReadBarriers {
     /** Handles the leader's reply to all requests up to {@code id}. */
     public void onAnswered(long id, Zxid point) {
         while (!asked.isEmpty() && asked.getFirst().id <= id) {
+            pace.onReply(asked.getFirst().startedAt);
             asked.removeFirst().barriers.forEach(barrier -> assignReadIndex(barrier, point));
         }
     }

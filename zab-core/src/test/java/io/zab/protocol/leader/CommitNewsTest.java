@@ -56,14 +56,14 @@ class CommitNewsTest {
     @Test
     void lastCommitPointIsSentAtTheEndOfTheGap() {
         writeAtTheLeader();
-        assertThat(leader.peer.commitDelayNanos()).isEqualTo(CommitNews.GAP_NANOS - MS / 2);
+        assertThat(leader.peer.roundDueNanos()).isEqualTo(CommitNews.GAP_NANOS - MS / 2);
         assertThat(bareCommitsTo(2)).isEmpty();
 
-        shortRound(leader.peer.commitDelayNanos() / 1_000);
+        shortRound(leader.peer.roundDueNanos() / 1_000);
 
         assertThat(bareCommitsTo(1)).containsExactly(FIRST);
         assertThat(bareCommitsTo(2)).containsExactly(FIRST);
-        assertThat(leader.peer.commitDelayNanos()).isZero();
+        assertThat(leader.peer.roundDueNanos()).isZero();
     }
 
     @Test

@@ -141,6 +141,19 @@ class EarlyCommitTest {
     }
 
     @Test
+    void overlappingRequestsEachWaitForTheirOwnPoint() {
+        readBesideAWrite();
+        Zxid second = Zxid.of(EPOCH, 2);
+        propose().durable().receive(1, new Message.ReadIndex(1, EPOCH, 2)).round(0);
+
+        peer.receive(2, new Message.Ack(2, EPOCH, FIRST)).round(0);
+        assertThat(peer.sent(Message.ReadIndexReply.class))
+                .containsExactly(new Message.ReadIndexReply(1, EPOCH, 1, FIRST));
+        peer.receive(2, new Message.Ack(2, EPOCH, second));
+        assertThat(readPoints()).containsExactly(FIRST, second);
+    }
+
+    @Test
     void requestAmongFourVotersNeedsARound() {
         lead(4, 1, 2, 4);
         assertRequestIsNotAnsweredAtOnce(1);

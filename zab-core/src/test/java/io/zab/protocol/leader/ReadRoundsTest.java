@@ -150,6 +150,33 @@ class ReadRoundsTest {
     }
 
     @Test
+    void onSlowLinksARoundBeginsAnEighthOfTheRoundTripAfterThePreviousOne() {
+        established();
+        for (int id = 1; id <= 20; id++) {
+            ask(1, id);
+            peer.round(0).round(4);
+            beat(1, lastBeat());
+            beat(2, lastBeat());
+        }
+        ask(1, 21);
+        peer.round(0);
+        long first = lastBeat();
+        ask(2, 1);
+        peer.shortRoundIfSteady(100);
+        assertThat(lastBeat()).isEqualTo(first);
+        assertThat(peer.peer.roundDueNanos()).isEqualTo(400_000);
+
+        peer.shortRoundIfSteady(400);
+        beat(1, first);
+        beat(2, first);
+        assertThat(answers(1)).endsWith(answer(1, 21));
+        assertThat(answers(2)).isEmpty();
+        beat(1, first + 1);
+        beat(2, first + 1);
+        assertThat(answers(2)).containsExactly(answer(2, 1));
+    }
+
+    @Test
     void unconfirmedRoundsAreBoundedAndTheSurplusSharesALaterOne() {
         established();
         int requests = 2 * ReadRounds.ROUNDS_MAX;

@@ -17,8 +17,11 @@ import io.zab.protocol.Mark;
 import io.zab.protocol.OnePeer;
 import io.zab.protocol.ReadRequest;
 import io.zab.protocol.history.HistoryTest;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads at a follower. The test acts as its leader and its application. */
 class ReadBarriersTest {
@@ -111,6 +114,99 @@ class ReadBarriersTest {
         assertThat(peer.peer.status().reads()).isEqualTo(4);
         peer.round(1);
         assertThat(asked(3)).containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    /** Runs reads one after the other, whose replies each take this long, and returns the last id. */
+    private long readInTurn(int count, long micros) {
+        for (int left = count; left > 0; left--) {
+            peer.barrier("earlier");
+            peer.shortRoundIfSteady(0);
+            peer.shortRoundIfSteady(micros);
+            answer(3, 2, asked(3).getLast(), "2:2");
+        }
+        peer.barriers.clear();
+        return asked(3).getLast();
+    }
+
+    /** Starts a read, and returns whether a request is sent this much later. */
+    private boolean asksAfter(long micros, String name) {
+        int before = asked(3).size();
+        peer.barrier(name);
+        peer.shortRoundIfSteady(micros);
+        return asked(3).size() > before;
+    }
+
+    @Test
+    void onASlowLinkAReadWaitsAnEighthOfTheRoundTripAndNeedsItsOwnReply() {
+        open(3, 2);
+        long last = readInTurn(20, 4_000);
+        assertThat(asksAfter(0, "a")).isTrue();
+        assertThat(peer.peer.awaitsReadIndex()).as("no timer is set yet").isFalse();
+
+        assertThat(asksAfter(100, "b")).isFalse();
+        assertThat(peer.peer.roundDueNanos()).isEqualTo(400_000);
+        assertThat(peer.peer.awaitsReadIndex()).isTrue();
+        assertThat(asksAfter(400, "c")).isTrue();
+        assertThat(peer.peer.roundDueNanos()).isZero();
+
+        answer(3, 2, last + 1, "2:2");
+        assertThat(peer.barriers).containsExactly("a reached 2:2");
+        answer(3, 2, last + 2, "2:3");
+        assertThat(peer.barriers).containsExactly("a reached 2:2", "b reached 2:3", "c reached 2:3");
+    }
+
+    /** It runs in the peer's virtual time. The callers return one by one, so each reply causes a burst. */
+    @ParameterizedTest
+    @ValueSource(ints = {2_000, 20_000})
+    void sixtyFourCallersNeedLittleMoreThanOneRoundTripEach(int roundTripMicros) {
+        open(3, 2);
+        record Sent(long id, int micros) {}
+        ArrayDeque<Sent> inFlight = new ArrayDeque<>();
+        int idle = 64;
+        int reads = 0;
+        for (int micros = 0; micros < 40 * roundTripMicros; micros += 20) {
+            if (!inFlight.isEmpty() && micros - inFlight.getFirst().micros >= roundTripMicros) {
+                answer(3, 2, inFlight.removeFirst().id, "2:2");
+                idle += peer.barriers.size();
+                reads += micros >= 20 * roundTripMicros ? peer.barriers.size() : 0;
+                peer.barriers.clear();
+            }
+            if (idle > 0) {
+                idle--;
+                peer.barrier("read");
+            }
+            peer.sent.clear();
+            peer.shortRoundIfSteady(20);
+            for (long id : asked(3)) {
+                inFlight.add(new Sent(id, micros));
+            }
+        }
+
+        assertThat(20.0 * 64 / reads).isBetween(1.0, 1.2);
+    }
+
+    @Test
+    void aFewSlowRepliesOnAFastLinkCauseNoOverlapAndNoTimer() {
+        open(3, 2);
+        readInTurn(20, 4_000);
+        readInTurn(1, 100);
+        readInTurn(3, 20_000);
+        assertThat(asksAfter(0, "a")).isTrue();
+        assertThat(peer.peer.awaitsReadIndex()).isTrue();
+
+        assertThat(asksAfter(5_000, "b")).isFalse();
+        assertThat(peer.peer.roundDueNanos()).isZero();
+    }
+
+    @Test
+    void requestsStopPilingUpWhenTheRepliesStall() {
+        open(3, 2);
+        long last = readInTurn(20, 4_000);
+        for (int left = 50; left > 0; left--) {
+            asksAfter(500, "a");
+        }
+
+        assertThat(asked(3).getLast()).isEqualTo(last + ReadPace.OVERLAP_MAX);
     }
 
     /** A leader may skip an id, because its reply covers the earlier requests. */
