@@ -71,7 +71,8 @@ final class ReadRounds {
                 follower.readsConfirmed.removeLast();
             }
             // Without a heartbeat, no follower has reported its early commits (rule E3).
-            follower.readsConfirmed.add(new Confirmed(id, Zxid.max(context.history.committed(), followers.earlyCommitBound(Long.MAX_VALUE))));
+            follower.readsConfirmed.add(new Confirmed(
+                    id, Zxid.max(context.history.committed(), followers.earlyCommitBound(Long.MAX_VALUE))));
         }
     }
 
