@@ -1,6 +1,7 @@
 package io.zab.server.cli;
 
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.node.console.Payload;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
@@ -104,7 +105,9 @@ final class ConfigCommand extends CommandGroup {
             name = "get",
             description = "Print the value of a key. Exits with 1 if the key does not exist.")
     private static final class Get extends OnKey {
-        @CommandLine.Option(names = "--raw", description = "Print the value's bytes without a trailing newline.")
+        @CommandLine.Option(
+                names = "--raw",
+                description = "Print the exact bytes, with a codec's length prefix and without a newline.")
         private boolean raw;
 
         Get(Terminal terminal) {
@@ -115,7 +118,8 @@ final class ConfigCommand extends CommandGroup {
         protected int run() throws Exception {
             Answer answer = get(path("keys"));
             if (!json) {
-                printValue(answer, !raw);
+                byte[] value = bytesOf(answer.json());
+                printBytes(raw ? value : Payload.unframeText(value), !raw);
             }
             return print(answer, "");
         }

@@ -3,12 +3,14 @@ package io.zab.server.cli;
 import io.zab.http.internal.http.Keys;
 import io.zab.http.internal.json.Json;
 import io.zab.recipes.internal.node.console.Listings;
+import io.zab.recipes.internal.node.console.Payload;
 import io.zab.recipes.internal.node.console.ScheduleText;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +44,7 @@ abstract class RecipeCommand extends ClientCommand {
     }
 
     /** Fails the command if the server lacks its route, as the previous release may. The console takes an unknown action for a list. */
-    private Answer understood(Answer answer) {
+    final Answer understood(Answer answer) {
         if (answer.status() == 405
                 || (answer.status() == 404 && answer.error().matches("(?s)(Unknown path|There is no list) .*"))) {
             throw new CommandFailed(
@@ -111,7 +113,14 @@ abstract class RecipeCommand extends ClientCommand {
 
     /** Prints the exact bytes of the response's value. */
     final void printValue(Answer answer, boolean newline) {
-        byte[] bytes = Base64.getDecoder().decode(String.valueOf(answer.json().get("base64")));
+        printBytes(bytesOf(answer.json()), newline);
+    }
+
+    static byte[] bytesOf(Map<?, ?> object) {
+        return Base64.getDecoder().decode(String.valueOf(object.get("base64")));
+    }
+
+    final void printBytes(byte[] bytes, boolean newline) {
         terminal.out().write(bytes, 0, bytes.length);
         if (newline) {
             terminal.out().println();
@@ -213,6 +222,9 @@ abstract class RecipeCommand extends ClientCommand {
         // These cells are escaped already.
         if (column.equals("payload") || (column.equals("value") && Boolean.TRUE.equals(object.get("binary")))) {
             return Terminal.escapeControls(String.valueOf(value));
+        }
+        if (column.equals("value") && object.containsKey("base64")) {
+            return Terminal.escape(new String(Payload.unframeText(bytesOf(object)), StandardCharsets.UTF_8));
         }
         return Terminal.escape(column.equals("schedule") ? ScheduleText.of(String.valueOf(value)) : value);
     }

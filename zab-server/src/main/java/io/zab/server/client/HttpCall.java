@@ -1,5 +1,6 @@
 package io.zab.server.client;
 
+import io.zab.http.internal.http.HttpServer;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.client.NodeClient.NotConnectedException;
 import java.io.ByteArrayOutputStream;
@@ -47,11 +48,26 @@ final class HttpCall implements Response.Listener {
      */
     static Answer send(URI server, Request request, Duration timeout, @Nullable OutputStream download)
             throws IOException, InterruptedException {
-        HttpCall call = new HttpCall(NodeClient.prefix(server), download);
         request.idleTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
-                .timeout(timeout.multipliedBy(2).plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
-                .onRequestBegin(_ -> call.begun = true)
-                .send(call);
+                .timeout(timeout.multipliedBy(2).plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+        return await(server, request, download);
+    }
+
+    /** Like {@link #send}, but the body may take any time, and may pause for as long as a node waits for its reader. */
+    static Answer stream(URI server, Request request, Duration timeout, OutputStream out)
+            throws IOException, InterruptedException {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        var _ = answered.orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(request::abort);
+        request.idleTimeout(timeout.plus(GRACE).toMillis() + HttpServer.IDLE_MILLIS, TimeUnit.MILLISECONDS)
+                .onResponseBegin(_ -> answered.complete(true));
+        return await(server, request, out);
+    }
+
+    private static Answer await(URI server, Request request, @Nullable OutputStream download)
+            throws IOException, InterruptedException {
+        HttpCall call = new HttpCall(NodeClient.prefix(server), download);
+        request.onRequestBegin(_ -> call.begun = true).send(call);
         try {
             return call.answer.get();
         } catch (InterruptedException e) {

@@ -217,6 +217,16 @@ public final class NodeClient {
         }
     }
 
+    /**
+     * Sends a GET request and writes the body of a 200 response to a stream, however long that takes.
+     *
+     * @param timeout how long the node may take to begin its response
+     */
+    public Answer stream(URI server, String path, OutputStream out, Duration timeout)
+            throws IOException, InterruptedException {
+        return HttpCall.stream(server, request(server, "GET", path, NO_BODY), timeout, out);
+    }
+
     static String prefix(URI server) {
         return server.getRawPath().replaceFirst("/+$", "");
     }

@@ -24,6 +24,7 @@ final class Replies {
             Map.entry("queues", List.of("idString", "leased", "messages")),
             Map.entry("config", List.of("revision", "existed", "entries")),
             Map.entry("work", List.of("items", "item", "worker")),
+            Map.entry("records", List.of("records", "value", "changes")),
             Map.entry("console", List.of("denied", "entries", "name", "count")));
 
     private Replies() {}
@@ -35,6 +36,9 @@ final class Replies {
             return (status <= 400 || status == 404 || status == 405)
                     && (!(answer.json().get("error") instanceof String)
                             || answer.json().containsKey("status"));
+        }
+        if (answer.path().startsWith("/records/") && answer.body().length == 0) {
+            return false; // An export has gone to its stream.
         }
         String etag = answer.etag();
         if (etag != null && ZXID_TAG.matcher(etag).matches()) {

@@ -4,6 +4,7 @@ import static io.zab.server.program.ExitStatus.DONE;
 import static io.zab.server.program.ExitStatus.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Codec;
 import io.zab.Replicated;
 import io.zab.embedded.TestServer;
 import io.zab.embedded.Zab;
@@ -90,6 +91,18 @@ class ApplicationCommandsTest {
                     .contains("shop.prices")
                     .doesNotContain("shop.stock");
             assertThat(run(DONE, "budget").out()).containsPattern("records 0.0 MiB of [\\d.]+ MiB, outside the budget");
+        }
+    }
+
+    @Test
+    void settingThatJavaCodeWroteIsPrintedWithoutItsLengthPrefix() throws Exception {
+        try (Zab zab = startNode()) {
+            zab.config().put("motto", Codec.strings().encode("hello")).get();
+
+            assertThat(run(DONE, "config", "get", "motto").out()).isEqualTo("hello\n");
+            assertThat(run(DONE, "config", "list").out()).endsWith("\thello\n");
+            assertThat(run(DONE, "config", "history", "motto").out()).endsWith("\thello\n");
+            assertThat(run(DONE, "config", "get", "motto", "--raw").out()).isEqualTo("\0\0\0\5hello");
         }
     }
 

@@ -111,8 +111,8 @@ public record EntryJson(MapLayout map) {
         }
     }
 
-    /** @throws InvalidEntryException unless the text is exactly one JSON value in UTF-8 */
-    public static void requireJson(byte[] text) {
+    /** @throws InvalidEntryException unless the text is exactly one JSON value */
+    public static void requireJson(String text) {
         try (JsonParser in = Syntax.parser(text)) {
             if (in.nextToken() == null) {
                 throw new InvalidEntryException("not JSON: the text is empty");
@@ -136,6 +136,17 @@ public record EntryJson(MapLayout map) {
     public String formatValue(byte[] value) throws IOException {
         Object decoded = map.decodeValue(value);
         return text(out -> writeValue(decoded, out));
+    }
+
+    /** Returns the value of an entry that a node has written, with all its digits and in its order. */
+    public static String valueIn(String entry) {
+        try (JsonParser in = Syntax.parser(entry)) {
+            in.nextToken();
+            while (in.nextName() instanceof String member && in.nextToken() != null && !member.equals("value")) {
+                in.skipChildren();
+            }
+            return entry.substring((int) in.currentTokenLocation().getCharOffset(), entry.lastIndexOf('}'));
+        }
     }
 
     static String text(Consumer<JsonGenerator> json) {

@@ -5,7 +5,6 @@ import io.zab.http.internal.json.Json;
 import io.zab.runtime.record.RecordImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -75,7 +74,7 @@ final class EntryPage {
     private static @Nullable String cursorOf(EntryJson json, byte[] key) {
         try {
             String text = json.formatKey(key);
-            return StandardCharsets.UTF_8.newEncoder().canEncode(text) ? text : null;
+            return Scalars.hasUnpairedSurrogate(text) ? null : text;
         } catch (IOException _) {
             return null;
         }

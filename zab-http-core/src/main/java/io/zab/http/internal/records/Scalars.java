@@ -122,6 +122,15 @@ final class Scalars {
         };
     }
 
+    static boolean hasUnpairedSurrogate(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (Character.isSurrogate(text.charAt(at)) && !Character.isSupplementaryCodePoint(text.codePointAt(at++))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static String digits(String text) {
         if (text.length() > DIGITS_MAX) {
             throw new InvalidEntryException("a number may have at most " + DIGITS_MAX + " digits");

@@ -124,9 +124,7 @@ final class ValueReader {
         if (role == Role.VALUE && type.kind().equals(LayoutNode.ENUM) && positionOf(text, type, 0) < 0) {
             throw new InvalidEntryException(
                     type.name() + " has no constant " + quote(text) + ". It has " + namesOf(type, LayoutNode::label));
-        } else if (role != Role.KEY
-                && type.kind().equals("String")
-                && text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+        } else if (role != Role.KEY && type.kind().equals("String") && Scalars.hasUnpairedSurrogate(text)) {
             throw new InvalidEntryException("the string has an unpaired surrogate, which cannot be stored");
         }
         return Scalars.parse(type, text);

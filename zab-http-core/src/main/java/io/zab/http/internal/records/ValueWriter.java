@@ -85,7 +85,7 @@ final class ValueWriter {
         }
         if (type.kind().equals("Set")) {
             writeArray(type, all.elements(), out);
-        } else if (Scalars.isText(type.children().getFirst()) && (wrapped || !resemblesWrapper(all.elements()))) {
+        } else if (Scalars.isText(type.children().getFirst()) && hasNames(all.elements(), wrapped)) {
             writeMembers(type, all.elements(), out);
         } else {
             writePairs(type, all.elements(), out);
@@ -95,10 +95,17 @@ final class ValueWriter {
         }
     }
 
-    /** Any key counts, because a client's library may reorder the members. */
-    private static boolean resemblesWrapper(List<Object> entries) {
-        return entries.stream()
-                .anyMatch(entry -> ((Map.Entry<?, ?>) entry).getKey() instanceof String key && orderNamed(key) != null);
+    /** Parsers refuse an unpaired surrogate in a name, and a client's library may move any member to the front. */
+    private static boolean hasNames(List<Object> entries, boolean wrapped) {
+        for (Object entry : entries) {
+            Object key = ((Map.Entry<?, ?>) entry).getKey();
+            if ((key instanceof String || key instanceof Character)
+                    && (Scalars.hasUnpairedSurrogate(key.toString())
+                            || (!wrapped && orderNamed(key.toString()) != null))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static void writeMembers(LayoutNode map, List<Object> entries, JsonGenerator out) {

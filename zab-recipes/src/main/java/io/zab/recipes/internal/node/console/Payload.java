@@ -29,6 +29,11 @@ public final class Payload {
         return isFramed(value) ? Arrays.copyOfRange(value, Integer.BYTES, value.length) : value;
     }
 
+    /** Returns a text without its length, and any other value as it is. */
+    public static byte[] unframeText(byte[] value) {
+        return isBinary(value) || isZero(value) ? value : content(value);
+    }
+
     private static boolean isFramed(byte[] value) {
         return value.length >= Integer.BYTES && ByteBuffer.wrap(value).getInt() == value.length - Integer.BYTES;
     }
