@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The state machine of a replicated record. Any thread may read its latest state. */
 public final class RecordMachine implements TypedStateMachine<Patch, Decision>, SizedState, VersionedRestore {
     /** The last byte is the format's version. */
-    private static final int SNAPSHOT_MAGIC = 0xD7524301;
+    static final int SNAPSHOT_MAGIC = 0xD7524301;
 
     private static final int DIGEST_VERSION = 1;
 
