@@ -999,6 +999,98 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
+  /records:
+    get:
+      operationId: listRecords
+      summary: List the records with their maps, types and sizes, as this node has them.
+      description: Needs read or admin. A token that has only rights for records gets those records.
+      tags: [records]
+      x-right: record_names
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Records'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /records/{record}:
+    get:
+      operationId: exportRecord
+      summary: Export one state of a record or a map.
+      description: Needs record=NAME:read. If the export fails midway, the connection ends without the last chunk.
+      tags: [records]
+      x-right: record_read
+      parameters:
+        - $ref: '#/components/parameters/record'
+        - {name: map, in: query, description: Exports only this map., schema: {type: string}}
+        - $ref: '#/components/parameters/keyPrefix'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: One object with map, key and value on each line.
+          content: {application/x-ndjson: {}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: changeRecord
+      summary: Apply changes in their order, as one transaction.
+      description: >-
+        Needs record=NAME:write, and for expect also record=NAME:read. A false condition gives 409, and a key or value that
+        does not fit its type or constructor gives 400. Both change nothing.
+      tags: [records]
+      x-right: record_write
+      parameters:
+        - $ref: '#/components/parameters/record'
+        - {name: map, in: query, description: 'The map of all changes, which then need not name it.', schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: array
+              items:
+                type: object
+                required: [key]
+                properties:
+                  map: {type: string}
+                  key: {description: The key as JSON.}
+                  value: {description: 'The new value, true for a set, or null to delete the key. Without it, the change is only a condition.'}
+                  expect: {description: 'The value that the key must have, or null if it must be absent.'}
+      responses:
+        '200':
+          description: Success.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [changes]
+                properties:
+                  changes: {type: integer}
+                  deleted: {type: [integer, 'null'], description: 'The keys that existed and were deleted, if the token may read the record.'}
+        default: {$ref: '#/components/responses/Failure'}
+  /records/{record}/{map}:
+    get:
+      operationId: readEntries
+      summary: Read one entry, or a page of entries in the order of their keys. The read is linearizable.
+      description: Needs record=NAME:read.
+      tags: [records]
+      x-right: record_read
+      parameters:
+        - $ref: '#/components/parameters/record'
+        - {name: map, in: path, required: true, schema: {type: string}}
+        - {name: key, in: query, description: 'Returns this entry, or 404. A string, UUID, time or constant is given as it is, and any other key as JSON.', schema: {type: string}}
+        - $ref: '#/components/parameters/keyPrefix'
+        - {name: after, in: query, description: 'The key that precedes the page, in the same form.', schema: {type: string}}
+        - {name: limit, in: query, description: A page also ends after about 1 MiB., schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The entry if key is given, and otherwise a page.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - $ref: '#/components/schemas/RecordEntry'
+                  - $ref: '#/components/schemas/RecordPage'
+        default: {$ref: '#/components/responses/Failure'}
 components:
   securitySchemes:
     bearer: {type: http, scheme: bearer}
@@ -1050,6 +1142,17 @@ components:
       description: The request failed. A write's outcome is not_applied, which is safe to retry, or unknown.
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
   parameters:
+    record:
+      name: record
+      in: path
+      required: true
+      description: The record's name.
+      schema: {type: string}
+    keyPrefix:
+      name: prefix
+      in: query
+      description: The start of a string, or a JSON object with the first components of a key that is a record.
+      schema: {type: string}
     key:
       name: key
       in: path
@@ -1284,12 +1387,57 @@ components:
       description: The token, message id, revision, purge preview or list of dead letters that the operator saw. An outdated token or revision gives 412.
       schema: {type: string}
   schemas:
+    Records:
+      type: object
+      required: [records]
+      properties:
+        records:
+          type: array
+          items:
+            type: object
+            properties:
+              name: {type: string}
+              version: {type: integer, description: The version that this node runs.}
+              activeVersion: {type: integer}
+              mayRead: {type: boolean, description: Whether this request's token may read the entries.}
+              mayWrite: {type: boolean}
+              maps: {type: array, items: {$ref: '#/components/schemas/RecordMap'}}
+    RecordMap:
+      type: object
+      properties:
+        name: {type: string}
+        kind: {enum: [map, set]}
+        key: {type: string, description: 'The type, such as Use(String tenant, Instant at).'}
+        value: {type: [string, 'null']}
+        keyForm: {enum: [text, json], description: How the parameters key and after take a key.}
+        prefix: {enum: [text, components, null], description: What the parameter prefix takes.}
+        exampleKey: {type: string, description: JSON of the right form.}
+        exampleValue: {type: string}
+        entries: {type: integer}
+        bytes: {type: integer, format: int64, description: The estimated heap.}
+    RecordEntry:
+      type: object
+      required: [map]
+      properties:
+        map: {type: string}
+        key: {description: The key as JSON.}
+        value: {description: 'The value as JSON, or true for a set. A long has all its digits.'}
+        error: {type: string, description: 'In a page, it replaces a value that this release cannot show.'}
+    RecordPage:
+      type: object
+      required: [entries, next]
+      properties:
+        entries: {type: array, items: {$ref: '#/components/schemas/RecordEntry'}}
+        next: {type: [string, 'null'], description: 'The parameter after for the next page, or null on the last.'}
     Error:
       type: object
       properties:
         error: {type: string}
         outcome: {type: string}
         lasting: {type: boolean, description: The node refuses writes until its storage is repaired.}
+        index: {type: integer, description: 'The position of the refused change of a record, from 0.'}
+        path: {type: string, description: 'The refused part of that change, such as value.ports[2].'}
+        absent: {type: boolean, description: 'The record and its map exist, but the key does not.'}
         id: {type: integer, description: The node that answered.}
         leader: {type: [integer, 'null']}
         zxid: {type: [string, 'null']}

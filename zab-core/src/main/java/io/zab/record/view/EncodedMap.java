@@ -4,6 +4,7 @@ import io.zab.codec.MapCodec;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Key;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** One map of a record's instance, by the bytes of its keys and values. It never constructs a value, so it can repair a broken one. */
 public final class EncodedMap {
@@ -53,5 +54,20 @@ public final class EncodedMap {
         return Arrays.equals(own, given)
                 || Arrays.equals(codec.withoutAdditions(own), given)
                 || codec.patternOf(key, own).orderOf(given) == 0;
+    }
+
+    // ---- Only within an update
+
+    public byte @Nullable [] get(Key key) {
+        return ((Draft) entries).encodedValueOf(key);
+    }
+
+    public void put(Key key, EncodedValue value) {
+        entries.put(key, value);
+    }
+
+    /** Returns whether the key was present. */
+    public boolean remove(Key key) {
+        return entries.remove(key);
     }
 }

@@ -10,9 +10,12 @@ import io.zab.embedded.Zab;
 import io.zab.http.internal.json.Json;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
+import io.zab.server.ChildJvm;
+import io.zab.server.cli.MeteringService;
 import io.zab.server.client.NodeClient;
 import java.io.File;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +55,7 @@ class OpenApiTest {
 
     private Servers servers;
     private URI server;
+    private NodeClient client = new NodeClient();
 
     @Test
     void referencesNameExactlyTheComponents() {
@@ -97,6 +101,7 @@ class OpenApiTest {
                 callJobs(service);
             }
             callCluster();
+            callRecords();
 
             List<String> operations = new ArrayList<>();
             map(api, "paths")
@@ -269,6 +274,22 @@ class OpenApiTest {
         call("POST /leader");
     }
 
+    private void callRecords() throws Exception {
+        try (MeteringService service = new MeteringService(directory.resolve("metering"))) {
+            server = service.url();
+            client = new NodeClient(MeteringService.OWNER, null);
+            String changes = "[{\"key\":\"a\",\"value\":true,\"expect\":null},{\"key\":\"b\",\"value\":true}]";
+            send(200, "POST /records/{record}?map=blocked", changes, "metering");
+            send(409, "POST /records/{record}?map=blocked", changes, "metering");
+            call("GET /records");
+            call("GET /records/{record}?map=blocked&prefix=a", "metering");
+            call("GET /records/{record}/{map}?key=a", "metering", "blocked");
+            send(404, "GET /records/{record}/{map}?key=c", "", "metering", "blocked");
+            call("GET /records/{record}/{map}?limit=1", "metering", "blocked");
+            call("GET /records/{record}/{map}?after=a", "metering", "blocked");
+        }
+    }
+
     private Object call(String request, Object... segments) throws Exception {
         return send(200, request, "value", segments);
     }
@@ -291,8 +312,8 @@ class OpenApiTest {
                 + (query.isEmpty() ? "" : "?")
                 + String.join("&", query);
 
-        NodeClient.Answer answer =
-                servers.send(server, parts[0], path, operation.containsKey("requestBody") ? body : "");
+        byte[] sent = (operation.containsKey("requestBody") ? body : "").getBytes(StandardCharsets.UTF_8);
+        NodeClient.Answer answer = client.send(server, parts[0], path, sent, ChildJvm.DEADLINE);
 
         assertThat(answer.status())
                 .as("%s %s: %s", parts[0], path, answer.text())

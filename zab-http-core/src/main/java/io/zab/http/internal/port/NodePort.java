@@ -28,6 +28,7 @@ import io.zab.http.internal.page.PageRoutes;
 import io.zab.http.internal.page.ZkReport;
 import io.zab.http.internal.recipes.OwnershipLog;
 import io.zab.http.internal.recipes.RecipeRoutes;
+import io.zab.http.internal.records.RecordRoutes;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
@@ -194,6 +195,7 @@ public final class NodePort implements AutoCloseable {
                         .or(new LeaderRoute(node))
                         .or(new ReplicasRoute(node))
                         .or(new UpgradeRoute(node))
+                        .or(new RecordRoutes(node))
                         .or(page.routes())
                         .or(further)
                         .or(last),

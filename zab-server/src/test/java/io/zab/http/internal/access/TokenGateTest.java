@@ -16,6 +16,7 @@ import io.zab.http.internal.http.Response;
 import io.zab.http.internal.http.Routes;
 import io.zab.http.internal.page.NodePage;
 import io.zab.http.internal.recipes.ServedCluster;
+import io.zab.http.internal.records.RecordRoutes;
 import io.zab.server.kv.StoreRoutes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,6 +51,9 @@ class TokenGateTest {
             GET /live/failover.js /live/recipes.js /live/zookeeper.js /live/uplot.js | open
             GET /status /members /metrics /holds/a | read admin
             GET /live/state /live/members /live/report /live/upgrade | read admin
+            GET /records | read admin
+            GET /records/a /records/a/b | record
+            POST /records/a | record
             GET /kv/a/b /kv/ /dump /entries | read
             GET /jobs /jobs/a /queues/a /queues/a/dead /work/a | read
             GET /config/keys /config/watch /config/keys/a/b /config/history/a/b | read
@@ -82,7 +86,7 @@ class TokenGateTest {
 
     @BeforeAll
     static void start(@TempDir Path temporary) throws IOException {
-        Tokens tokens = new Tokens("0123456789abcdef-all read,write,admin\n"
+        Tokens tokens = new Tokens("0123456789abcdef-all read,write,admin,record=a:read,record=a:write\n"
                 + RIGHTS.stream()
                         .map(right -> "0123456789abcdef-" + right + " " + right)
                         .collect(Collectors.joining("\n")));
@@ -95,6 +99,7 @@ class TokenGateTest {
                 .or(new LeaderRoute(node))
                 .or(new ReplicasRoute(node))
                 .or(new UpgradeRoute(node))
+                .or(new RecordRoutes(node))
                 .or(page.routes())
                 .or(new MetricsRoute(node, server, () -> {}))
                 .or(cluster.recipes(1))
@@ -141,14 +146,14 @@ class TokenGateTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void nodeWithoutTokensRefusesRemoteClientOnlyTheAdministratorsRoutes(Case route) throws Exception {
+    void nodeWithoutTokensRefusesRemoteClientOnlyTheRoutesOfAdministratorsAndEntries(Case route) throws Exception {
         // The invalid timeout keeps the handlers from waiting.
         Request remote = new Request(route.method(), route.path(), Map.of("timeout", "0"), null, null, new byte[0]);
 
         int status =
                 routes.handle(remote, Runnable::run).get(60, TimeUnit.SECONDS).status();
 
-        assertThat(status == 403).isEqualTo(route.allowed().equals("admin"));
+        assertThat(status == 403).isEqualTo(route.allowed().matches("admin|record"));
     }
 
     @Test
