@@ -87,7 +87,8 @@ public final class Replicated<S extends Record> {
     /**
      * Runs a function as one transaction over all maps, with the {@linkplain ZabNodeBuilder#proposeTimeout default deadline}. It
      * sees every update that had completed on any node before this call, and this node's earlier updates. If another node
-     * changes what it has read, it runs again. A function that changes nothing costs no write to the log.
+     * changes a key, a range or a size that it has read, it runs again. Clearing a range is one small write, however many
+     * entries that has. A function that changes nothing costs no write to the log.
      *
      * <p>One thread runs all functions of this record, so a function should not block. It cannot start another write, nor call
      * {@link #read}, {@link #readLocal} or {@link #await} of this record. Its maps and their views refuse every use once it has

@@ -65,6 +65,48 @@ class AwaitAndWatchTest {
     }
 
     @Test
+    void conditionOnARangeRunsAgainOnlyIfThatRangeHasChanged() {
+        try (var cluster = TestCluster.start(1, Shop::addTo)) {
+            Replicated<Shop> shop = cluster.get(1);
+            AtomicInteger tests = new AtomicInteger();
+            List<CompletableFuture<String>> waiters = IntStream.range(0, 1000)
+                    .mapToObj(i -> shop.await(
+                            all -> {
+                                tests.incrementAndGet();
+                                return all.counts().subMap(i + "/", i + "0").keySet().stream()
+                                        .findFirst();
+                            },
+                            WAIT))
+                    .toList();
+            cluster.await(() -> tests.get() == 1000);
+
+            for (int i = 0; i < 20; i++) {
+                String key = i + "/event";
+                shop.update(all -> all.add(key) + all.add("other")).join();
+                assertThat(waiters.get(i).join()).isEqualTo(key);
+            }
+
+            assertThat(tests).hasValue(1020);
+        }
+    }
+
+    @Test
+    void watchReportsTheKeysOfADeletedRangeThatLieInItsOwn() throws Exception {
+        try (var cluster = TestCluster.start(1, Shop::addTo)) {
+            Replicated<Shop> shop = cluster.get(1);
+            shop.execute(all -> List.of("a", "b", "c", "d").forEach(all::add)).join();
+            try (var _ = shop.watch(all -> all.counts().subMap("b", "d"), this::note)) {
+                assertThat(List.of(events.take(), events.take())).containsExactly("b=1", "c=1");
+
+                shop.execute(all -> all.counts().headMap("c").clear()).join();
+                shop.execute(all -> all.add("c")).join();
+
+                assertThat(List.of(events.take(), events.take())).containsExactly("b=removed", "c=2");
+            }
+        }
+    }
+
+    @Test
     void eachWaiterEndsByItself() {
         try (var cluster = TestCluster.start(1, Shop::addTo)) {
             Replicated<Shop> shop = cluster.get(1);

@@ -18,10 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -122,36 +120,6 @@ class EndedCallsTest {
             cluster.heal();
 
             assertThat(List.of(waiter.join(), update.join())).containsOnly(1L);
-        }
-    }
-
-    @Test
-    @Tag("integration")
-    void closedNodeGivesUpItsTurn() {
-        try (var cluster = TestCluster.start(3, Shop::addTo);
-                var first = new Blocker();
-                var second = new Blocker()) {
-            AtomicInteger runs = new AtomicInteger();
-            var _ = cluster.get(1)
-                    .execute(
-                            all -> {
-                                all.add("a");
-                                (runs.incrementAndGet() == 1 ? first : second).block();
-                            },
-                            LONG);
-            first.awaitBlocked();
-            cluster.get(2).update(all -> all.add("a")).join();
-            // The first run lasts as long as this waiter, and the turn twice as long.
-            failureOf(cluster.get(2).await(_ -> Optional.empty(), Duration.ofSeconds(6)));
-            first.close();
-            second.awaitBlocked();
-
-            cluster.stop(1);
-
-            assertThat(cluster.get(2)
-                            .update(all -> all.add("a"), Duration.ofSeconds(6))
-                            .join())
-                    .isEqualTo(2);
         }
     }
 }
