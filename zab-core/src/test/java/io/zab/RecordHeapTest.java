@@ -27,7 +27,7 @@ class RecordHeapTest {
 
     /** The last column is the least that the values must reach. G1 and ZGC waste much of a region beside a large one. */
     @ParameterizedTest
-    @CsvSource({"G1, 20, 8", "G1, 530000, 31", "Serial, 530000, 58", "Z, 20, 6", "Z, 300000, 8"})
+    @CsvSource({"G1, 20, 14", "G1, 530000, 31", "Serial, 530000, 58", "Z, 20, 12", "Z, 300000, 8"})
     void fullRecordRefusesGrowthAndSurvivesASnapshotAndARestart(
             String collector, int valueBytes, int leastMib, @TempDir Path folder) throws Exception {
         Path log = folder.resolve("output");

@@ -54,8 +54,9 @@ public sealed interface Note {
      *
      * @param capacityBytes the state that this heap holds
      * @param scale the heap that the records take there, as a multiple of their size; less than 1 if that is unknown
+     * @param entryBytes what that size counts for each entry beside its key and value, which depends on the release
      */
-    record Heap(long heapBytes, long capacityBytes, float scale) implements Queued {}
+    record Heap(long heapBytes, long capacityBytes, float scale, int entryBytes) implements Queued {}
 
     /** States how far a leader has applied the log, if that is before a read index that it sends. The driver handles it. */
     record LeaderApplied(Zxid position) implements Queued {}

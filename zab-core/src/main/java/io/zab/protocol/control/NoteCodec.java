@@ -57,6 +57,9 @@ final class NoteCodec {
     /** Keeps a note far below the transports' limit. */
     static final int IDS_MAX = 1_000;
 
+    /** Release 0.18.0 counts this much for an entry of a record, and its note ends before that field. */
+    private static final int UNSTATED_ENTRY_BYTES = 120;
+
     private static final int UPGRADE_STEPS_MAX = 8;
     private static final int REASON_CHARS_MAX = 4_000;
 
@@ -142,6 +145,7 @@ final class NoteCodec {
                     writeHead(out, HEAP, heap.heapBytes());
                     out.writeLong(heap.capacityBytes());
                     out.writeFloat(heap.scale());
+                    out.writeShort(heap.entryBytes());
                 }
                 case Note.Changed reply -> writeReply(out, reply);
             }
@@ -199,7 +203,12 @@ final class NoteCodec {
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
             case STANDING -> readStanding(in.readUnsignedByte());
             case FILES_LOST -> readLoss(in.readUnsignedByte());
-            case HEAP -> new Note.Heap(in.readLong(), in.readLong(), in.readFloat());
+            case HEAP ->
+                new Note.Heap(
+                        in.readLong(),
+                        in.readLong(),
+                        in.readFloat(),
+                        in.available() == 0 ? UNSTATED_ENTRY_BYTES : in.readUnsignedShort());
             case LAYOUT -> new Note.Layout(in.readUnsignedShort(), ByteBuffer.wrap(in.readAllBytes()));
             case TRANSFER, TRANSFER + 1, TRANSFER + 2, TRANSFER + 3 ->
                 new Note.Transfer(

@@ -46,7 +46,8 @@ public final class HeapNotes {
         Received last = received.get(peer);
         if (last != null) {
             // The scale describes the state as the peer last saw it, and nothing would correct it.
-            Note.Heap unscaled = new Note.Heap(last.note.heapBytes(), last.note.capacityBytes(), 0);
+            Note.Heap unscaled =
+                    new Note.Heap(last.note.heapBytes(), last.note.capacityBytes(), 0, last.note.entryBytes());
             replace(peer, members.voters().contains(peer) ? new Received(last.link, unscaled) : null);
         }
     }

@@ -171,21 +171,33 @@ public final class RecordLimit implements SharedHeap {
      * @param records their size in the unit of the limit
      * @param others the size of the recipes and the store
      */
-    private record Use(long records, long others, Note.Heap own) {}
+    private record Use(long records, long entries, long others, Note.Heap own) {
+        /** Returns the heap that the records take on a node, as a multiple of their size here. Its release may have larger entries. */
+        double scaleOf(Note.Heap heap) {
+            double more = (double) entries * Math.max(0, heap.entryBytes() - own.entryBytes());
+            return (heap.scale() >= 1 ? heap.scale() : own.scale()) * (1 + more / Math.max(1, records));
+        }
+    }
 
     private Use measure() {
         long size = 0;
         long taken = 0;
+        long entries = 0;
         for (Supplier<RecordState> record : records) {
             for (Table table : record.get().tables()) {
                 size += table.heapBytes();
                 taken += EntryCost.inThisJvm(table);
+                entries += table.entries().size();
             }
         }
         Neighbour other = neighbour;
         long capacity = other == null ? HeapEstimate.capacityOf(heapBytes) : other.capacityBytes();
         float scale = taken > capacity / SCALED_FROM_PART ? (float) taken / size : 1;
-        return new Use(size, other == null ? 0 : other.usedBytes(), new Note.Heap(heapBytes, capacity, scale));
+        return new Use(
+                size,
+                entries,
+                other == null ? 0 : other.usedBytes(),
+                new Note.Heap(heapBytes, capacity, scale, EntryCost.ENTRY_BYTES));
     }
 
     /** Returns null if no voter's heap is known. */
@@ -213,13 +225,14 @@ public final class RecordLimit implements SharedHeap {
             return stated;
         }
         OptionalLong logged = other.loggedCapacityBytes(voter);
-        return logged.isEmpty() ? null : new Note.Heap(HeapEstimate.heapOf(logged.getAsLong()), logged.getAsLong(), 0);
+        return logged.isEmpty()
+                ? null
+                : new Note.Heap(HeapEstimate.heapOf(logged.getAsLong()), logged.getAsLong(), 0, EntryCost.ENTRY_BYTES);
     }
 
     private static Bound boundOf(PeerId node, Note.Heap heap, Use use) {
-        double scale = heap.scale() >= 1 ? heap.scale() : use.own.scale();
         long bytes = HeapEstimate.forRecords(heap.heapBytes(), heap.capacityBytes(), use.others);
-        return new Bound(node, heap, (long) (bytes / scale));
+        return new Bound(node, heap, (long) (bytes / use.scaleOf(heap)));
     }
 
     private static Bound lower(@Nullable Bound first, Bound second) {
@@ -228,7 +241,7 @@ public final class RecordLimit implements SharedHeap {
 
     private String describe(Use use, Bound bound, long growthBytes) {
         long heap = bound.heap.heapBytes();
-        long needed = (long) ((use.records + growthBytes) * (double) Math.max(bound.heap.scale(), use.own.scale()));
+        long needed = (long) ((use.records + growthBytes) * Math.max(use.scaleOf(bound.heap), use.own.scale()));
         boolean isSet = bound.heap.capacityBytes() < HeapEstimate.capacityOf(heap);
         return "the records take " + mib(use.records) + " of the " + mib(bound.bytes) + " that node " + bound.node
                 + "'s heap of " + heap / MIB + " MiB holds"

@@ -32,6 +32,12 @@ class NoteTest {
     }
 
     @Test
+    void heapOfARelease018NodeHasItsLargerEntries() throws IOException {
+        assertThat(NoteCodec.decode(HexFormat.of().parseHex("240000000008000000000000000420000040000000")))
+                .isEqualTo(new Note.Heap(128 << 20, 66 << 20, 2, 120));
+    }
+
+    @Test
     void notesKeepTheirReleasedBytes() throws IOException {
         assertBytes(
                 new Note.Change(7, VoterChange.create().add(4, 5).remove(1).settingsUpdated(), 9),
@@ -47,7 +53,7 @@ class NoteTest {
         assertBytes(new Note.LeaderLags(new Zxid(0x0102030405060708L)), "2a0102030405060708");
         assertBytes(new Note.FilesLost(true, false), "2201");
         assertBytes(new Note.FilesLost(false, true), "2202");
-        assertBytes(new Note.Heap(128 << 20, 66 << 20, 2), "24 0000000008000000 0000000004200000 40000000");
+        assertBytes(new Note.Heap(128 << 20, 66 << 20, 2, 56), "24 0000000008000000 0000000004200000 40000000 0038");
         assertBytes(new Note.Volunteer(), "2b");
         assertBytes(new Note.KeepsUp(), "2e");
         assertBytes(new Note.Move(7, PeerId.of(3)), "2c 0000000000000007 0003");

@@ -115,7 +115,7 @@ class AdmissionTest {
             arrivals.add(new Call(put(key, 1000)));
         }
         while (proposer.advance(head) == 0) {}
-        assertThat(arrivals).hasSize(91);
+        assertThat(arrivals).hasSize(90);
 
         settle();
         assertThat(arrivals).isEmpty();

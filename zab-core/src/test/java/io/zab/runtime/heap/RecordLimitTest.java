@@ -1,6 +1,7 @@
 package io.zab.runtime.heap;
 
 import static io.zab.heap.HeapEstimate.MIB;
+import static io.zab.record.state.EntryCost.ENTRY_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
@@ -9,6 +10,8 @@ import io.zab.heap.HeapEstimate;
 import io.zab.heap.SharedHeap;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.Note;
+import io.zab.record.state.Cell;
+import io.zab.record.state.Key;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Table;
 import io.zab.record.state.Tree;
@@ -54,7 +57,8 @@ class RecordLimitTest {
 
     private void connectThree(long link, long heapMib, float scale) {
         notes.onLinkUp(THREE, link);
-        notes.onNote(THREE, link, new Note.Heap(heapMib * MIB, HeapEstimate.capacityOf(heapMib * MIB), scale));
+        notes.onNote(
+                THREE, link, new Note.Heap(heapMib * MIB, HeapEstimate.capacityOf(heapMib * MIB), scale, ENTRY_BYTES));
         notes.onAbilities(THREE, link);
     }
 
@@ -125,6 +129,21 @@ class RecordLimitTest {
     }
 
     @Test
+    void voterOfAReleaseWithLargerEntriesHoldsFewerUntilItIsUpgraded() {
+        Tree entries = Tree.empty().put(new Key(new byte[4]), new Cell(1, new byte[4]));
+        state = new RecordState(1, List.of(new Table(entries, 1, 0, 64, 0)), PersistentMap.empty(), state.turns());
+        notes.onLinkUp(THREE, 1);
+        notes.onNote(THREE, 1, new Note.Heap(128 * MIB, 66 * MIB, 1, ENTRY_BYTES + 64));
+        assertThat(limit.limitBytes()).isEqualTo(33 * MIB);
+
+        notes.onLinkDown(THREE, members);
+        assertThat(limit.limitBytes()).isEqualTo(33 * MIB);
+
+        connectThree(2, 128, 1);
+        assertThat(limit.limitBytes()).isEqualTo(66 * MIB);
+    }
+
+    @Test
     void recipesAndOtherRecordsUseTheSameHeap() {
         connectThree(1, 128, 1);
         limit.shareWith(new Recipes(20 * MIB, 162 * MIB, OptionalLong.empty()));
@@ -154,7 +173,9 @@ class RecordLimitTest {
         }
 
         assertThat(sent)
-                .containsExactly(new Note.Heap(256 * MIB, 162 * MIB, 1), new Note.Heap(256 * MIB, 162 * MIB, 2));
+                .containsExactly(
+                        new Note.Heap(256 * MIB, 162 * MIB, 1, ENTRY_BYTES),
+                        new Note.Heap(256 * MIB, 162 * MIB, 2, ENTRY_BYTES));
         assertThat(limit.limitBytes()).isEqualTo(81 * MIB);
     }
 
