@@ -6,6 +6,7 @@ import io.zab.runtime.backup.MountLoader;
 import io.zab.runtime.backup.Salvage;
 import io.zab.runtime.mount.MountSpec;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates, verifies, salvages and restores backups without a running node. {@link ClusterAdmin#backup} writes one online.
  *
- * <p>A backup is one file with the state of the state machine and of all mounts at one zxid. All methods block. They
+ * <p>A backup is one file with the state of the state machine and of all mounts at one zxid. {@link #verify}, {@link #load} and
+ * {@link #restore} also take a cluster's folder of scheduled backups, and include its copied log. All methods block. They
  * throw {@link ZabException} for an unusable file or directory, and have then written nothing.
  */
 public final class Backups {
@@ -226,7 +228,7 @@ public final class Backups {
     }
 
     /**
-     * Fills one mount's state machine from a backup, or from the data directory of a stopped node. It skips the other state
+     * Fills one mount's state machine from a backup, a cluster's folder of backups, or the data directory of a stopped node. It skips the other state
      * machines, and leaves the source unchanged. An {@link OnDiskState} stays open in a temporary folder, and the caller must close it.
      *
      * <p>It replays a directory's whole log, including writes that were never acknowledged. Unlike a salvage, it refuses a directory
@@ -240,6 +242,25 @@ public final class Backups {
         Objects.requireNonNull(source, "source");
         MountSpec spec = specsOf(List.of(mount)).getFirst();
         return MountLoader.load(source, spec, mount::markSalvaged);
+    }
+
+    /**
+     * Like {@link #load(Path, Mount)}, but reads a cluster's folder of continuous backups up to the first record whose leader time is
+     * after {@code at}.
+     *
+     * @throws ZabException if the files do not cover that time; the message names the periods that they cover
+     */
+    public static Zxid load(Path folder, Mount<?, ?, ?> mount, Instant at) {
+        Objects.requireNonNull(folder, "folder");
+        MountSpec spec = specsOf(List.of(mount)).getFirst();
+        return MountLoader.load(folder, Objects.requireNonNull(at, "at"), spec, mount::markSalvaged);
+    }
+
+    /** Like {@link #load(Path, Mount, Instant)}, up to and including the record {@code at}. */
+    public static Zxid load(Path folder, Mount<?, ?, ?> mount, Zxid at) {
+        Objects.requireNonNull(folder, "folder");
+        MountSpec spec = specsOf(List.of(mount)).getFirst();
+        return MountLoader.load(folder, Objects.requireNonNull(at, "at"), spec, mount::markSalvaged);
     }
 
     private static List<MountSpec> specsOf(List<? extends Mount<?, ?, ?>> mounts) {
@@ -302,7 +323,7 @@ public final class Backups {
      *       the old name on a shared port.
      * </ul>
      *
-     * @param file the backup, which is not changed
+     * @param file the backup, or a cluster's folder, which is restored to its end. Neither is changed
      * @param dataDir a missing or empty directory
      * @param cluster the new cluster's name; preferably not the old one's
      * @param id the restored node's id
@@ -317,14 +338,6 @@ public final class Backups {
         Objects.requireNonNull(file, "file");
         Objects.requireNonNull(dataDir, "dataDir");
         Objects.requireNonNull(acceptLossAfter, "acceptLossAfter");
-        if (!NodeOptions.CLUSTER.matcher(cluster).matches()) {
-            throw new IllegalArgumentException("The cluster name \"" + cluster
-                    + "\" is invalid. Use 1 to 64 letters, digits, dots, dashes or underscores");
-        }
-        if (epochAbove < 0) {
-            throw new IllegalArgumentException(
-                    "epochAbove is " + epochAbove + ". Pass an epoch, or 0 if none is known");
-        }
         return BackupRestore.restore(file, dataDir, cluster, PeerId.of(id), acceptLossAfter, epochAbove);
     }
 }

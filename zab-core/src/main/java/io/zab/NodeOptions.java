@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of a {@link ZabNodeBuilder}, with their defaults and their validation. */
 final class NodeOptions {
-    static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private static final Pattern CLUSTER_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     static final int PAYLOAD_BYTES_DEFAULT = 1 << 20;

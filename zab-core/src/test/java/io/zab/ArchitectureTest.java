@@ -75,6 +75,7 @@ class ArchitectureTest {
             RUNTIME + ".record",
             RUNTIME + ".heap",
             RUNTIME + ".backup",
+            RUNTIME + ".continuous",
             RUNTIME + ".compare",
             RUNTIME + ".query",
             RUNTIME + ".apply",
@@ -456,6 +457,7 @@ class ArchitectureTest {
                         Map.entry(RUNTIME, Set.of("io.zab.http")),
                         Map.entry(RUNTIME + ".record", Set.of("io.zab.http")),
                         Map.entry(RUNTIME + ".request", Set.of("io.zab.recipes")),
+                        Map.entry(RUNTIME + ".continuous", Set.of("io.zab.embedded")),
                         Map.entry(RUNTIME + ".admission", Set.of("io.zab.http"))));
         assertThat(module.isOpen()).isFalse();
     }

@@ -13,6 +13,7 @@ import io.zab.protocol.PeerStatus;
 import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.compare.CheckRequests;
+import io.zab.runtime.continuous.LogCopy;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.record.RecordEntries;
 import io.zab.runtime.status.StatusBoard;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterAdmin}. Thread-safe. */
-final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner, RecordEntries.Owner {
+final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner, RecordEntries.Owner, LogCopy.Owner {
     private final StatusBoard board;
     private final VoterChanges changes;
     private final UpgradeRequests upgrades;
@@ -70,6 +71,11 @@ final class NodeAdmin implements ClusterAdmin, SharedHeap.Owner, RecordEntries.O
     @Override
     public List<MountSpec> mounts() {
         return mounts;
+    }
+
+    @Override
+    public LogCopy logCopy() {
+        return backups.logCopy();
     }
 
     @Override

@@ -14,16 +14,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** An open, verified backup. A backup is a snapshot file outside a data directory. */
-public final class BackupFile implements AutoCloseable {
+public final class BackupFile implements Backup {
     private final DiskFile file;
     private final String name;
     private final SnapshotHeader header;
     private final int format;
 
     BackupFile(DiskFile file, String name) throws IOException {
+        this(file, name, true);
+    }
+
+    private BackupFile(DiskFile file, String name, boolean verify) throws IOException {
         this.file = file;
         this.name = name;
-        this.header = SnapshotInput.verify(file, name, claimedZxid(file));
+        this.header = verify
+                ? SnapshotInput.verify(file, name, claimedZxid(file))
+                : new SnapshotInput(file, name, claimedZxid(file), () -> {}).header();
         this.format = SnapshotFormat.formatOf(file);
         if (format == SnapshotFormat.INCOMPLETE) {
             throw new ZabException(name + " is incomplete: an observer that skips data wrote it. Use a voter's backup");
@@ -51,6 +57,15 @@ public final class BackupFile implements AutoCloseable {
      * @throws ZabException if it is missing, corrupt, truncated or another kind of file, or has a newer format
      */
     public static BackupFile open(Path path) throws IOException {
+        return open(path, true);
+    }
+
+    /** Like {@link #open(Path)}, but verifies only the head. The state is verified as it is read. */
+    public static BackupFile openUnverified(Path path) throws IOException {
+        return open(path, false);
+    }
+
+    private static BackupFile open(Path path, boolean verify) throws IOException {
         if (!Files.isRegularFile(path)) {
             throw new ZabException("The backup " + path + " " + whyNoFile(path));
         }
@@ -58,7 +73,7 @@ public final class BackupFile implements AutoCloseable {
         try (FileDisk disk = FileDisk.readOnly(real.resolveSibling(""))) {
             DiskFile file = disk.open(String.valueOf(real.getFileName()), false);
             try {
-                return open(file, path.toString());
+                return open(file, path.toString(), verify);
             } catch (IOException | RuntimeException e) {
                 DiskFile.closeAfter(file, e);
                 throw e;
@@ -83,13 +98,13 @@ public final class BackupFile implements AutoCloseable {
                 : "is not a file but a directory. Give the path of the backup in it";
     }
 
-    private static BackupFile open(DiskFile file, String name) throws IOException {
+    private static BackupFile open(DiskFile file, String name, boolean verify) throws IOException {
         String foreign = ForeignFile.describe(file);
         if (foreign != null) {
             throw new ZabException(name + " " + foreign);
         }
         try {
-            return new BackupFile(file, name);
+            return new BackupFile(file, name, verify);
         } catch (Corruption e) {
             // A corrupt length also leads to the end of the file, but leaves the end marker in place.
             if (e.offset() == file.size() && !hasEndMarker(file)) {
@@ -130,23 +145,24 @@ public final class BackupFile implements AutoCloseable {
         return Snapshots.parse(String.valueOf(path.getFileName())) != null;
     }
 
-    /** Returns the highest epoch that the backup's cluster is known to have used. It may exceed that of the zxid. */
+    @Override
     public long highestEpoch() throws IOException {
         ByteBuffer head = ByteBuffer.allocate(new SnapshotInput(file, name, header.zxid(), () -> {}).headBytes());
         file.read(0, head);
         return SnapshotFormat.highestEpoch(name, head);
     }
 
+    @Override
     public SnapshotHeader header() {
         return header;
     }
 
-    /** The snapshot format of the state. */
+    @Override
     public int format() {
         return format;
     }
 
-    /** Streams the state, and verifies it again. */
+    @Override
     public InputStream state() throws IOException {
         return new SnapshotInput(file, name, header.zxid(), () -> {});
     }

@@ -39,6 +39,9 @@ final class ForeignFile {
                     "is encrypted. Decrypt it with the tool that encrypted it, and use the result"),
             new Kind("WlNO", "is a backup in Base64. Decode it with base64 -d, and use the result"),
             new Kind("ZAB[\\x01\\x02]", "is a log segment" + SALVAGE),
+            new Kind(
+                    "ZCL",
+                    "is a log file of continuous backups, which needs the files beside it. Give the cluster's folder"),
             new Kind("(\\x00{4096})?ZME\\x01", "is the meta file" + SALVAGE),
             new Kind("zab data directory\n", "is the identity file" + SALVAGE),
             new Kind("ZKSN", "is a ZooKeeper snapshot" + OTHER_SYSTEM),

@@ -61,7 +61,7 @@ public record RestoredDirectory(String cluster, PeerId peer, FormationId cluster
     }
 
     /** Creates the directory. After an I/O error, it deletes what it has written. */
-    public void create(Path directory, BackupFile backup) throws IOException {
+    public void create(Path directory, Backup backup) throws IOException {
         try (FileDisk disk = new FileDisk(directory)) {
             disk.lock("a restore in process " + ProcessHandle.current().pid());
             // A node may have used the directory since the caller checked it.
@@ -79,7 +79,7 @@ public record RestoredDirectory(String cluster, PeerId peer, FormationId cluster
      * Writes {@code meta} first and {@code identity} last. A start in between finds an accepted epoch but no identity,
      * so it quarantines the files, and does not take the directory for a new one that may bootstrap an empty cluster.
      */
-    void write(Disk disk, BackupFile backup) throws IOException {
+    void write(Disk disk, Backup backup) throws IOException {
         Zxid zxid = backup.header().zxid();
         Meta meta = new Meta(1, new Promise(epoch, peer), 1, zxid, zxid, zxid, zxid, Zxid.NONE, SegmentName.NO_SALT);
         try (DiskFile file = disk.open(MetaFile.NAME, true)) {

@@ -363,6 +363,14 @@ public final class Zab implements Recipes, AutoCloseable {
         return backups().overdue();
     }
 
+    /**
+     * Returns the age of the oldest committed record that {@code zab.backup.continuous} has not copied yet. It is zero if there is
+     * none, and without that setting. It throws like {@link #backupAge}.
+     */
+    public Duration backupLag() {
+        return backups().lag();
+    }
+
     private ScheduledBackups backups() {
         ScheduledBackups backups = managed().backups();
         if (backups == null) {

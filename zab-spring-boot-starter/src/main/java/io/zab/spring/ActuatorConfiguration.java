@@ -70,7 +70,9 @@ final class ActuatorConfiguration {
         @Nullable
         BackupMetrics zabScheduledBackupMetrics(ManagedNode managed) {
             ScheduledBackups backups = managed.backups();
-            return backups == null ? null : new BackupMetrics(managed.node(), backups::age, backups::overdue);
+            return backups == null
+                    ? null
+                    : new BackupMetrics(managed.node(), backups::age, backups::overdue, backups.lagIfContinuous());
         }
 
         @Bean

@@ -25,6 +25,7 @@ import java.nio.file.WatchService;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
+import java.nio.file.attribute.FileStoreAttributeView;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Map;
@@ -41,8 +42,24 @@ final class FaultyShare extends FileSystemProvider {
     private final FileSystem volume = new Volume();
     private final Fault fault;
 
+    private volatile FreeSpace freeSpace;
+
+    interface FreeSpace {
+        long bytes() throws IOException;
+    }
+
     FaultyShare(Fault fault) {
         this.fault = fault;
+    }
+
+    /** Makes the share report this much free space, and fail a write that exceeds it. Null removes the limit. */
+    void limit(FreeSpace free) {
+        freeSpace = free;
+    }
+
+    private long usableBytes() throws IOException {
+        FreeSpace free = freeSpace;
+        return free == null ? Long.MAX_VALUE / 4 : Math.max(0, free.bytes());
     }
 
     Path wrap(Path real) {
@@ -96,7 +113,8 @@ final class FaultyShare extends FileSystemProvider {
 
     @Override
     public FileStore getFileStore(Path path) throws IOException {
-        return Files.getFileStore(call("free space", path));
+        Files.readAttributes(call("free space", path), BasicFileAttributes.class);
+        return new Space();
     }
 
     @Override
@@ -131,8 +149,8 @@ final class FaultyShare extends FileSystemProvider {
     }
 
     @Override
-    public void createDirectory(Path path, FileAttribute<?>... attributes) {
-        throw new UnsupportedOperationException();
+    public void createDirectory(Path path, FileAttribute<?>... attributes) throws IOException {
+        Files.createDirectory(call("create folder", path), attributes);
     }
 
     @Override
@@ -158,6 +176,58 @@ final class FaultyShare extends FileSystemProvider {
     @Override
     public void setAttribute(Path path, String name, Object value, LinkOption... options) {
         throw new UnsupportedOperationException();
+    }
+
+    private final class Space extends FileStore {
+        @Override
+        public long getUsableSpace() throws IOException {
+            return usableBytes();
+        }
+
+        @Override
+        public String name() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public String type() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long getTotalSpace() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long getUnallocatedSpace() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean supportsFileAttributeView(Class<? extends FileAttributeView> type) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean supportsFileAttributeView(String name) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public <V extends FileStoreAttributeView> V getFileStoreAttributeView(Class<V> type) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Object getAttribute(String name) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private final class Volume extends FileSystem {
@@ -262,8 +332,9 @@ final class FaultyShare extends FileSystemProvider {
         }
 
         @Override
-        public int read(ByteBuffer bytes) {
-            throw new UnsupportedOperationException();
+        public int read(ByteBuffer bytes) throws IOException {
+            fault.before("read");
+            return file.read(bytes);
         }
 
         @Override
@@ -273,13 +344,21 @@ final class FaultyShare extends FileSystemProvider {
 
         @Override
         public int write(ByteBuffer bytes, long position) throws IOException {
-            fault.before("write");
+            beforeWrite(bytes);
             return file.write(bytes, position);
         }
 
         @Override
-        public int write(ByteBuffer bytes) {
-            throw new UnsupportedOperationException();
+        public int write(ByteBuffer bytes) throws IOException {
+            beforeWrite(bytes);
+            return file.write(bytes);
+        }
+
+        private void beforeWrite(ByteBuffer bytes) throws IOException {
+            fault.before("write");
+            if (bytes.remaining() > usableBytes()) {
+                throw new IOException("No space left on device");
+            }
         }
 
         @Override
@@ -288,8 +367,8 @@ final class FaultyShare extends FileSystemProvider {
         }
 
         @Override
-        public long position() {
-            throw new UnsupportedOperationException();
+        public long position() throws IOException {
+            return file.position();
         }
 
         @Override

@@ -5,7 +5,8 @@ import io.zab.ZabException;
 import io.zab.Zxid;
 import io.zab.message.FormationId;
 import io.zab.message.StorageId;
-import io.zab.storage.BackupFile;
+import io.zab.runtime.continuous.Moment;
+import io.zab.storage.Backup;
 import io.zab.storage.RestoredDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,25 +20,33 @@ import org.slf4j.LoggerFactory;
 public final class BackupRestore {
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.Backups");
 
-    private BackupRestore() {}
-
-    public static Zxid verify(Path file) {
-        try (BackupFile backup = BackupFile.open(file)) {
-            warnIfSnapshot(file);
-            return backup.header().zxid();
-        } catch (IOException e) {
-            throw new ZabException("Cannot read the backup " + file + ": " + e + ". Check the disk and permissions", e);
+    /** The first node of the new cluster. */
+    public record Target(Path directory, String cluster, PeerId peer, long epochAbove) {
+        public Target {
+            if (!cluster.matches("[A-Za-z0-9._-]{1,64}")) {
+                throw new IllegalArgumentException("The cluster name \"" + cluster
+                        + "\" is invalid. Use 1 to 64 letters, digits, dots, dashes or underscores");
+            }
+            if (epochAbove < 0) {
+                throw new IllegalArgumentException(
+                        "epochAbove is " + epochAbove + ". Pass an epoch, or 0 if none is known");
+            }
         }
     }
 
-    /** A node's snapshot has the format of a backup, and can be restored. */
-    private static void warnIfSnapshot(Path file) {
-        if (BackupFile.isNamedLikeSnapshot(file)) {
-            LOG.warn(
-                    "{} is a snapshot from a data directory. It can be restored, but lacks the later writes in that"
-                            + " directory's log. Salvage the directory to keep them",
-                    file);
+    private BackupRestore() {}
+
+    public static Zxid verify(Path file) {
+        try (BackupSource source = BackupSource.openForRestore(file, Moment.END)) {
+            source.logNotes();
+            return source.end().zxid();
+        } catch (IOException e) {
+            throw unreadable(file, e);
         }
+    }
+
+    public static ZabException unreadable(Path file, IOException e) {
+        return new ZabException("Cannot read the backup " + file + ": " + e + ". Check the disk and permissions", e);
     }
 
     public static String describeLoss(Zxid zxid) {
@@ -59,20 +68,31 @@ public final class BackupRestore {
             Zxid acceptLossAfter,
             long epochAbove,
             Instant now) {
-        try (BackupFile backup = BackupFile.open(file)) {
+        Target target = new Target(directory, cluster, peer, epochAbove);
+        try (BackupSource source = BackupSource.openForRestore(file, Moment.END)) {
+            source.logNotes();
+            return restore(source.backup(), file, acceptLossAfter, target, now);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    /** Restores an open backup, which {@code file} names in messages. */
+    public static long restore(Backup backup, Path file, Zxid acceptLossAfter, Target target, Instant now) {
+        Path directory = target.directory();
+        try {
             Zxid zxid = backup.header().zxid();
             if (!zxid.equals(acceptLossAfter)) {
                 throw new ZabException("Not restored: the confirmation is " + acceptLossAfter + ", but the backup "
                         + file + " ends at " + zxid + ". " + describeLoss(zxid) + " To accept this, confirm with "
                         + zxid);
             }
-            warnIfSnapshot(file);
-            RestoreEpoch epoch = RestoreEpoch.choose(Zxid.of(backup.highestEpoch(), 1), now, epochAbove);
+            RestoreEpoch epoch = RestoreEpoch.choose(Zxid.of(backup.highestEpoch(), 1), now, target.epochAbove());
             RestoredDirectory.requireUnused(directory);
             TimeUnit.NANOSECONDS.sleep(epoch.delay().toNanos());
             new RestoredDirectory(
-                            cluster,
-                            peer,
+                            target.cluster(),
+                            target.peer(),
                             new FormationId(UUID.randomUUID()),
                             new StorageId(UUID.randomUUID()),
                             epoch.value())

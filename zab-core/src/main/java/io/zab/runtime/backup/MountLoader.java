@@ -4,19 +4,22 @@ import io.zab.DataDirectoryException;
 import io.zab.SalvagePlan;
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.runtime.continuous.ClusterFiles;
+import io.zab.runtime.continuous.Moment;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.ondisk.OnDiskMachine;
-import io.zab.storage.BackupFile;
+import io.zab.storage.Backup;
 import io.zab.storage.Checkpoint;
 import io.zab.storage.StoredHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
@@ -45,15 +48,31 @@ public final class MountLoader {
     }
 
     public static Zxid load(Path source, MountSpec mount, Consumer<IntUnaryOperator> beforeReplay) {
+        return load(source, Moment.END, mount, beforeReplay);
+    }
+
+    public static Zxid load(Path source, Instant at, MountSpec mount, Consumer<IntUnaryOperator> beforeReplay) {
+        return load(source, new Moment.AtTime(at), mount, beforeReplay);
+    }
+
+    public static Zxid load(Path source, Zxid at, MountSpec mount, Consumer<IntUnaryOperator> beforeReplay) {
+        return load(source, new Moment.AtZxid(at), mount, beforeReplay);
+    }
+
+    private static Zxid load(Path source, Moment moment, MountSpec mount, Consumer<IntUnaryOperator> beforeReplay) {
+        FolderBackup.requireFolder(source, moment);
         MountLoader loader = new MountLoader(source, mount);
         beforeReplay.accept(_ -> loader.activeVersion);
         try {
-            Zxid zxid = Files.isDirectory(source)
+            Zxid zxid = isDataDirectory(source, moment)
                     ? OfflineReplay.read(source, "a reader", loader::readHistory)
-                    : loader.readBackup();
+                    : loader.readBackup(moment);
             if (loader.activeVersion == 0) {
                 throw new ZabException(
-                        source + " has no data of " + mount.descriptor().label() + ". Check the path");
+                        source + " has no data of " + mount.descriptor().label()
+                                + (moment instanceof Moment.End
+                                        ? ". Check the path"
+                                        : " at " + moment + ". Check the path and the moment"));
             }
             return zxid;
         } catch (IOException | RuntimeException e) {
@@ -62,8 +81,17 @@ public final class MountLoader {
         }
     }
 
-    private Zxid readBackup() throws IOException {
-        try (BackupFile backup = BackupFile.open(source)) {
+    /** A data directory may have lost the files that mark it, so only backups prove that a folder is none. */
+    private static boolean isDataDirectory(Path source, Moment moment) throws IOException {
+        return moment instanceof Moment.End
+                && Files.isDirectory(source)
+                && (!FolderBackup.isFolder(source) || !ClusterFiles.hasAny(source));
+    }
+
+    private Zxid readBackup(Moment moment) throws IOException {
+        try (BackupSource opened = BackupSource.open(source, moment)) {
+            opened.logNotes();
+            Backup backup = opened.backup();
             if (onDisk != null) {
                 replay.attach(onDisk, null).openEmpty();
             }

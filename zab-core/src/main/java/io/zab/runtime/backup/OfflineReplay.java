@@ -89,9 +89,24 @@ final class OfflineReplay implements AutoCloseable {
     static Applier readLog(
             StoredHistory history, Zxid end, BiConsumer<Integer, Transaction> reader, Consumer<Place> afterBatch)
             throws IOException {
+        Applier applier = applierAfter(history.snapshot());
+        Applier.Sink sink = sinkUpTo(end, reader);
+        history.readLog(batch -> {
+            if (!batch.first().isAfter(end)) {
+                applier.apply(batch, sink);
+                afterBatch.accept(applier.place());
+            }
+        });
+        return applier;
+    }
+
+    static Applier applierAfter(@Nullable SnapshotHeader snapshot) {
         // The ids only select the results that an applier reports.
-        Applier applier = new Applier(PeerId.of(1), new BootId(UUID.randomUUID()), history.snapshot());
-        Applier.Sink sink = new Applier.Sink() {
+        return new Applier(PeerId.of(1), new BootId(UUID.randomUUID()), snapshot);
+    }
+
+    static Applier.Sink sinkUpTo(Zxid end, BiConsumer<Integer, Transaction> reader) {
+        return new Applier.Sink() {
             @Override
             public byte[] transaction(int mount, Transaction transaction) {
                 if (!transaction.zxid().isAfter(end)) {
@@ -103,13 +118,6 @@ final class OfflineReplay implements AutoCloseable {
             @Override
             public void completed(long sequence, Zxid zxid, @Nullable Object result) {}
         };
-        history.readLog(batch -> {
-            if (!batch.first().isAfter(end)) {
-                applier.apply(batch, sink);
-                afterBatch.accept(applier.place());
-            }
-        });
-        return applier;
     }
 
     /** Gives the state machine a database in a temporary folder, which {@link #close} deletes. */

@@ -10,6 +10,7 @@ import io.zab.concurrent.ZabFuture;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.apply.StateMachineRunner;
+import io.zab.runtime.continuous.LogCopy;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.RequestExceptions;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node's backups, bounds their number, and ends them when the node stops. Thread-safe. */
@@ -50,6 +52,7 @@ public final class OnlineBackups {
     private final NodeScope scope;
     private final Store store;
     private final long reserveBytes;
+    private final LogCopy logCopy;
 
     // Guarded by this.
     private final List<BackupJob> jobs = new ArrayList<>();
@@ -61,13 +64,19 @@ public final class OnlineBackups {
             Callbacks callbacks,
             Store store,
             long reserveBytes,
+            LogCopy logCopy,
             NodeScope scope) {
+        this.logCopy = logCopy;
         this.scope = scope;
         this.applier = applier;
         this.runner = runner;
         this.callbacks = callbacks;
         this.store = store;
         this.reserveBytes = reserveBytes;
+    }
+
+    public LogCopy logCopy() {
+        return logCopy;
     }
 
     public synchronized CompletableFuture<Zxid> start(
@@ -85,7 +94,7 @@ public final class OnlineBackups {
                 until,
                 reserveBytes,
                 diskLow,
-                this::isDiskTight,
+                () -> isTight(store, reserveBytes),
                 runner.views(),
                 views -> admission.admit(
                         new PendingRead<@Nullable View>(null, _ -> capture(views), deadline, until, callbacks.stages()),
@@ -98,7 +107,7 @@ public final class OnlineBackups {
     }
 
     /** Whether the data disk is near its reserve or below it. The node's periodic sample may not show a new copy yet. */
-    private boolean isDiskTight() {
+    static boolean isTight(Store store, long reserveBytes) {
         try {
             return store.usableBytes() / 2 < reserveBytes;
         } catch (IOException _) {
@@ -134,6 +143,7 @@ public final class OnlineBackups {
             return null;
         }
         Snapshot state = views.capture(runner);
+        logCopy.onBackupCaptured();
         return new View(header, runner.snapshotFormat(), state);
     }
 
@@ -159,6 +169,7 @@ public final class OnlineBackups {
 
     /** Returns the threads that call the backups' disks. Do not interrupt one: that closes its file, and so waits for a disk that hangs. */
     public synchronized List<Thread> writers() {
-        return jobs.stream().map(BackupJob::writer).toList();
+        return Stream.concat(logCopy.threads().stream(), jobs.stream().map(BackupJob::writer))
+                .toList();
     }
 }

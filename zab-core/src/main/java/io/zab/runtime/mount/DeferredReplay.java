@@ -6,6 +6,7 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.message.Place;
 import io.zab.protocol.control.MountVersion;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,8 +14,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 
 /**
  * Snapshot format 4: an earlier snapshot, if any, the transactions that took effect after it, and their layouts. A salvage writes it
@@ -22,7 +26,7 @@ import java.util.Optional;
  */
 public final class DeferredReplay {
     public static final int SNAPSHOT_FORMAT = 4;
-    private static final int END = -1;
+    static final int END = -1;
 
     private DeferredReplay() {}
 
@@ -32,11 +36,22 @@ public final class DeferredReplay {
 
     /** Writes the earlier snapshot as the only section of format 2, with its format in place of the version. */
     public static void writeBase(DataOutputStream out, int format, InputStream state) throws IOException {
-        out.writeInt(1);
-        new MountVersion(0, "", format).write(out);
+        writeBaseHead(out, format);
         SnapshotSection.Writer section = new SnapshotSection.Writer(out);
         state.transferTo(section);
         section.finish();
+    }
+
+    /** Begins {@link #writeBase}, for a caller that continues with {@link #writeBaseChunk}. */
+    public static void writeBaseHead(DataOutputStream out, int format) throws IOException {
+        out.writeInt(1);
+        new MountVersion(0, "", format).write(out);
+    }
+
+    /** An empty chunk ends the earlier snapshot. */
+    public static void writeBaseChunk(DataOutputStream out, byte[] chunk) throws IOException {
+        out.writeInt(chunk.length);
+        out.write(chunk);
     }
 
     public static void write(DataOutputStream out, StoredTransaction stored) throws IOException {
@@ -58,6 +73,17 @@ public final class DeferredReplay {
         commands.readAll().write(out);
     }
 
+    /** Follows {@link #writeEnd}. It takes results of {@link MountLayouts#encodeActive}, oldest first, and keeps the last of equal layouts. */
+    public static void writeLayouts(DataOutputStream out, List<byte[]> encoded) throws IOException {
+        SequencedSet<StoredLayouts.Entry> all = new LinkedHashSet<>();
+        for (byte[] each : encoded) {
+            StoredLayouts.read(new DataInputStream(new ByteArrayInputStream(each)))
+                    .entries()
+                    .forEach(all::addLast);
+        }
+        new StoredLayouts(List.copyOf(all)).write(out);
+    }
+
     /** Reads the layouts of the commands, in another pass. */
     private static StoredLayouts readLayouts(SnapshotSection.Source again) throws IOException {
         try (DataInputStream in = again.open()) {
@@ -69,7 +95,7 @@ public final class DeferredReplay {
         }
     }
 
-    private static Transaction readTransaction(DataInputStream in) throws IOException {
+    static Transaction readTransaction(DataInputStream in) throws IOException {
         return new Transaction(
                 new Zxid(in.readLong()),
                 PeerId.of(in.readInt()),

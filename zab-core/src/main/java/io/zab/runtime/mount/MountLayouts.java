@@ -1,6 +1,10 @@
 package io.zab.runtime.mount;
 
 import io.zab.codec.CodecLayout;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +62,19 @@ public final class MountLayouts {
         if (file != null && !file.equals(stored.put(mount, file))) {
             files.write(mount, file);
         }
+    }
+
+    /** Returns the layouts of the commands that this node has applied, as a snapshot stores them. */
+    public byte[] encodeActive() throws IOException {
+        List<StoredLayouts.Entry> entries = new ArrayList<>();
+        known.forEach((mount, file) -> {
+            if (file.active() > 0) {
+                entries.add(new StoredLayouts.Entry(mount, "", file.layout().upTo(file.active())));
+            }
+        });
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        new StoredLayouts(entries).write(new DataOutputStream(bytes));
+        return bytes.toByteArray();
     }
 
     /** Returns whether the mount's codec has a layout. */

@@ -1,6 +1,7 @@
 package io.zab.runtime.mount;
 
 import io.zab.protocol.control.MountVersion;
+import io.zab.storage.Backup;
 import io.zab.storage.BackupFile;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,8 +16,13 @@ public final class SnapshotMounts {
 
     /** Returns whether the backup has state or transactions of this mount. */
     public static boolean contains(Path file, int mount) throws IOException {
-        try (BackupFile backup = BackupFile.open(file);
-                DataInputStream in = new DataInputStream(backup.state())) {
+        try (BackupFile backup = BackupFile.open(file)) {
+            return contains(backup, mount);
+        }
+    }
+
+    public static boolean contains(Backup backup, int mount) throws IOException {
+        try (DataInputStream in = new DataInputStream(backup.state())) {
             return contains(backup.format(), in, () -> new DataInputStream(backup.state()), mount);
         }
     }

@@ -59,6 +59,7 @@ public enum Key {
     BACKUP_DIR("backup.dir", "", "--backup-dir"),
     BACKUP_INTERVAL("backup.interval", "", "--backup-interval"),
     BACKUP_KEEP("backup.keep", "", "--backup-keep"),
+    BACKUP_CONTINUOUS("backup.continuous", "", "--backup-continuous"),
 
     TLS_ENABLED("tls.enabled", "", ""),
     TLS_SHARED_KEY("tls.shared-key", "tls", "--shared-key"),

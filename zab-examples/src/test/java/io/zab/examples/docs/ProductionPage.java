@@ -68,10 +68,10 @@ abstract class ProductionPage {
     void loseAllDisksAndRestore() throws Exception {
         processes.killAll();
         run("rm -r data");
-        var listed = Pattern.compile("(\\S+) is intact: the state up to (\\d+:\\d+)")
+        var listed = Pattern.compile("(?s)with its log, (\\S+) covers:.*(?: to|only) (\\d+:\\d+)")
                 .matcher(run(block("zab check-backup")));
         assertThat(listed.find()).isTrue();
-        run(block("zab restore").replace("7:12", listed.group(2)).replace("FILE", listed.group(1)));
+        run(block("zab restore").replace("7:12", listed.group(2)).replace("FOLDER", listed.group(1)));
         editSettings("ZAB_CLUSTER=default", "ZAB_CLUSTER=seats-2");
     }
 

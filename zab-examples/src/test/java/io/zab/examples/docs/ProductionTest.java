@@ -124,11 +124,15 @@ class ProductionTest extends ProductionPage {
         }
         assertTheLastThreeAreAQuorum(seats);
         awaitBackup(5);
+        await(
+                "a booking after all backups",
+                () -> send(5, "PUT", "/seats/D1/zoe").statusCode() == 200);
+        stop(5);
 
         loseAllDisksAndRestore();
         startReady(1, 2, 3, 4, 5);
         addVoters("2,3,4,5");
-        assertTheLastThreeAreAQuorum(seats);
+        assertTheLastThreeAreAQuorum(seats.replaceFirst("[]}]", ", D1=zoe$0"));
     }
 
     private void assertTheLastThreeAreAQuorum(String seats) throws Exception {

@@ -2,6 +2,8 @@ package io.zab.server.cli;
 
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.runtime.continuous.ClusterFiles;
+import io.zab.runtime.continuous.Period;
 import io.zab.storage.BackupFile;
 import java.io.IOException;
 import java.nio.file.FileSystemLoopException;
@@ -39,6 +41,14 @@ final class BackupSurvey extends SimpleFileVisitor<Path> {
 
     record Cluster(Backup latest, int intact) {}
 
+    /** @param gap says why the last period is not the end, or is null */
+    record Log(
+            Path folder,
+            int files,
+            List<Period> periods,
+            @Nullable String gap) {}
+
+    private final Map<String, Log> logs = new HashMap<>();
     private final Map<String, List<Backup>> byCluster = new HashMap<>();
     private final SortedMap<Path, String> damaged = new TreeMap<>();
 
@@ -48,6 +58,25 @@ final class BackupSurvey extends SimpleFileVisitor<Path> {
         BackupSurvey survey = new BackupSurvey();
         Files.walkFileTree(folder, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, survey);
         return survey;
+    }
+
+    /** Verifies the log files of continuous backups. */
+    void addLogs(Path folder) throws IOException {
+        for (ClusterFiles files : ClusterFiles.all(folder)) {
+            files.verifyLogs();
+            List<Period> periods = files.logFileCount() == 0 ? List.of() : files.periods();
+            if (!periods.isEmpty()) {
+                String gap = files.describeGap(periods.getLast());
+                logs.put(files.clusterId(), new Log(files.home(), files.logFileCount(), periods, gap));
+            }
+            files.damaged().forEach(damaged::putIfAbsent);
+        }
+    }
+
+    /** Returns null if the cluster has no log files. */
+    @Nullable
+    Log logOf(String clusterId) {
+        return logs.get(clusterId);
     }
 
     /** Returns the clusters in the order of their paths. Positions of different clusters cannot be compared. */

@@ -103,6 +103,11 @@ final class NodeFlags {
     String backupKeep;
 
     @CommandLine.Option(
+            names = "--backup-continuous",
+            description = "Also copy the committed log to the backup directory, about once a second.")
+    boolean backupContinuous;
+
+    @CommandLine.Option(
             names = "--heartbeat",
             paramLabel = "TIME",
             description = "The interval between the leader's heartbeats. Default: 100ms")

@@ -1,8 +1,14 @@
 package io.zab.server.cli;
 
 import io.zab.Backups;
+import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.http.internal.json.Json;
+import io.zab.runtime.backup.BackupRestore;
+import io.zab.runtime.backup.BackupSource;
+import io.zab.runtime.backup.FolderBackup;
+import io.zab.runtime.continuous.Moment;
+import io.zab.runtime.continuous.Position;
 import io.zab.runtime.mount.SnapshotMounts;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
@@ -11,6 +17,7 @@ import io.zab.server.program.Terminal;
 import io.zab.zookeeper.ZkServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -21,9 +28,16 @@ import picocli.CommandLine;
                 + " Everything after the backup is lost."
                 + " Without --accept-loss-after, it only verifies the backup and says what would be lost.")
 final class RestoreCommand extends Command {
-    @CommandLine.Option(names = "--from", required = true, paramLabel = "FILE", description = "The backup.")
+    @CommandLine.Option(
+            names = "--from",
+            required = true,
+            paramLabel = "PATH",
+            description = "The backup, or a cluster's folder of backups.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path from;
+
+    @CommandLine.Mixin
+    private final MomentOption at = new MomentOption();
 
     @CommandLine.Option(
             names = "--data",
@@ -63,33 +77,44 @@ final class RestoreCommand extends Command {
     }
 
     @Override
-    protected int run() throws IOException {
+    protected int run() {
         nonEmpty("--from", from);
         nonEmpty("--data", data);
         inRange("--epoch-above", epochAbove, 0, Long.MAX_VALUE);
-        if (acceptLossAfter == null) {
-            Zxid zxid = Backups.verify(from);
-            throw new CommandFailed(
-                    ExitStatus.MISUSED,
-                    "The backup is intact. " + Backups.describeLoss(zxid) + System.lineSeparator()
-                            + "Nothing was written. To restore, add --accept-loss-after " + zxid);
-        }
-        try {
-            Zxid zxid = Zxid.parse(acceptLossAfter);
-            print(zxid, Backups.restore(from, data, name, id, zxid, epochAbove));
+        Moment moment = at.moment(this);
+        try (BackupSource source = BackupSource.openForRestore(from, moment)) {
+            source.notes().forEach(note -> terminal.err().println(Terminal.escapeControls(note) + "."));
+            Position end = source.end();
+            if (acceptLossAfter == null) {
+                throw new CommandFailed(
+                        ExitStatus.MISUSED,
+                        (FolderBackup.isFolder(from) ? "The files lead to " + end + ". " : "The backup is intact. ")
+                                + Backups.describeLoss(end.zxid()) + System.lineSeparator()
+                                + "Nothing was written. To restore, add --accept-loss-after " + end.zxid());
+            }
+            var target = new BackupRestore.Target(data, name, PeerId.of(id), epochAbove);
+            print(
+                    source,
+                    BackupRestore.restore(source.backup(), from, Zxid.parse(acceptLossAfter), target, Instant.now()));
             return ExitStatus.DONE;
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw BackupRestore.unreadable(from, e);
         }
     }
 
-    private void print(Zxid zxid, long epoch) throws IOException {
+    private void print(BackupSource source, long epoch) throws IOException {
+        Zxid zxid = source.end().zxid();
+        Instant time = source.end().time();
         String loss = Backups.describeLoss(zxid);
         if (json) {
             terminal.out()
                     .println(Json.write(Json.object(
                             "zxid",
                             zxid,
+                            "time",
+                            time == null ? null : time.toString(),
                             "epoch",
                             epoch,
                             "cluster",
@@ -105,6 +130,9 @@ final class RestoreCommand extends Command {
         terminal.out()
                 .println(
                         "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
+        if (time != null) {
+            terminal.out().println("It has the state up to " + source.end() + ".");
+        }
         terminal.out().println(loss);
         terminal.out()
                 .printf(
@@ -114,7 +142,8 @@ final class RestoreCommand extends Command {
                                 + "2. Start node %2$s on this directory and the others on empty ones, with zab start or as your service.%n"
                                 + "3. Make the others voters: run zab members --add with their ids, or use Actuator or ClusterAdmin. With zab.follow-peers, that happens by itself.%n",
                         name, id);
-        if (SnapshotMounts.contains(from, ZkServer.builder().build().mount().id())) {
+        if (SnapshotMounts.contains(
+                source.backup(), ZkServer.builder().build().mount().id())) {
             terminal.out()
                     .printf(
                             "For ZooKeeper's data, this directory must be the folder zab of dataDir. Instead of these steps, start"

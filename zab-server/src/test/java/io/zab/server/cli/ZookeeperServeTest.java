@@ -220,15 +220,7 @@ class ZookeeperServeTest {
         shell.stopAll();
         Path backups = directory.resolve("backups");
         shell.start(serve + " --http 8081 --backup-dir " + backups, "http://");
-        long deadline = System.nanoTime() + 60_000_000_000L;
-        try (RawClient http = new RawClient(shell.port(8081))) {
-            while (http.ask("GET /metrics")
-                    .body()
-                    .lines()
-                    .noneMatch(line -> line.matches("zab_backup_overdue_seconds.* 0\\.0"))) {
-                assertThat(deadline - System.nanoTime()).isPositive();
-            }
-        }
+        awaitZero("zab_backup_overdue_seconds");
         shell.stopAll();
 
         try (var files = Files.walk(backups)) {
@@ -239,6 +231,30 @@ class ZookeeperServeTest {
                     directory.resolve("copy"));
         }
         assertThat(restore("copy", 2)).contains("saved");
+    }
+
+    @Test
+    void continuousBackupRestoresTheTreeWithItsLastWrite() throws Exception {
+        shell.start(
+                serve(1) + " --http 8081 --backup-continuous --backup-dir " + directory.resolve("backups"), "http://");
+        awaitZero("zab_backup_overdue_seconds");
+        create(1, "/later");
+        awaitZero("zab_backup_lag_seconds");
+        shell.stopAll();
+        String plan = shell.run(2, "restore --from backups --data s2/zab --name second --id 1")
+                .err();
+
+        assertThat(restore("backups", plan.replaceFirst("(?s).*--accept-loss-after (\\S+).*", "$1"), 2))
+                .contains("later");
+    }
+
+    private void awaitZero(String meter) throws Exception {
+        long deadline = System.nanoTime() + 60_000_000_000L;
+        try (RawClient http = new RawClient(shell.port(8081))) {
+            while (http.ask("GET /metrics").body().lines().noneMatch(line -> line.matches(meter + ".* 0\\.0"))) {
+                assertThat(deadline - System.nanoTime()).isPositive();
+            }
+        }
     }
 
     @Test
@@ -257,6 +273,10 @@ class ZookeeperServeTest {
         Object zxid = JsonReader.parseObject(
                         shell.run(0, "check-backup --json --from " + backup).out())
                 .get("zxid");
+        return restore(backup, zxid, server);
+    }
+
+    private List<String> restore(String backup, Object zxid, int server) throws Exception {
         String serve = serve(server);
         shell.run(
                 0,

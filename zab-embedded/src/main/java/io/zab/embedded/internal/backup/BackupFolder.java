@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -105,6 +106,11 @@ record BackupFolder(Path path, boolean shared) {
     }
 
     void retainNewest(int keep) throws IOException {
+        retain(keep, _ -> false);
+    }
+
+    /** Keeps the newest backups, and any other whose time is wanted. */
+    void retain(int keep, Predicate<Instant> wanted) throws IOException {
         List<Backup> backups = newestFirst();
         long oldestKept = backups.stream()
                 .mapToLong(Backup::number)
@@ -113,7 +119,7 @@ record BackupFolder(Path path, boolean shared) {
                 .min()
                 .orElse(0);
         for (Backup backup : backups) {
-            if (backup.number() < oldestKept) {
+            if (backup.number() < oldestKept && !wanted.test(backup.time())) {
                 Files.deleteIfExists(backup.file());
             }
         }

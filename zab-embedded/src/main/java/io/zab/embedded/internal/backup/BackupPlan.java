@@ -7,9 +7,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Where a node writes backups, how often, and how many it keeps. */
-public record BackupPlan(Path directory, Duration interval, int keep) {
+/** Where a node writes backups, how often, how many it keeps, and whether it also copies its log there. */
+public record BackupPlan(Path directory, Duration interval, int keep, boolean continuous) {
     private static final long RESOLVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    public BackupPlan(Path directory, Duration interval, int keep) {
+        this(directory, interval, keep, false);
+    }
 
     /** Whether the backups would be in {@code other}, also through symbolic links. Neither has to exist. */
     public boolean isInside(Path other) {

@@ -3,27 +3,35 @@ package io.zab.embedded.internal.backup;
 import io.zab.NodeClosedException;
 import io.zab.PeerId;
 import io.zab.Role;
+import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.concurrent.RelayedLogger;
 import io.zab.embedded.internal.backup.BackupFolder.Backup;
+import io.zab.runtime.continuous.LogCleanup;
+import io.zab.runtime.continuous.LogCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Writes a node's backups on a thread that sleeps until the next is due. Thread-safe.
  *
  * <p>The newest file decides when that is, so restarts neither delay backups nor add any. Each cluster id has its own
- * folder, so a cluster that lost its data never deletes the backups of its predecessor.
+ * folder, so a cluster that lost its data never deletes the backups of its predecessor. With a continuous plan it also starts
+ * the {@link LogCopy}, which may ask for a backup earlier.
  */
 public final class ScheduledBackups implements AutoCloseable {
     private static final Logger LOG = RelayedLogger.of("io.zab.embedded.backup");
@@ -32,6 +40,7 @@ public final class ScheduledBackups implements AutoCloseable {
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
     private static final long RETRY_SECONDS_MIN = 5;
     private static final long RETRY_SECONDS_MAX = 900;
+    private static final long URGENT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(RETRY_SECONDS_MIN);
     /** Observers choose their ids from here upwards. */
     private static final int RANDOM_ID_MIN = 32_768;
 
@@ -39,6 +48,8 @@ public final class ScheduledBackups implements AutoCloseable {
     private final BackupPlan plan;
     private final InstantSource clock;
     private final Thread thread;
+    private final @Nullable LogCopy logCopy;
+    private final Semaphore wakeups = new Semaphore(0);
     private volatile long newestNanos = System.nanoTime();
     private volatile boolean hasBackup;
     private volatile boolean closed;
@@ -47,6 +58,7 @@ public final class ScheduledBackups implements AutoCloseable {
         this.node = node;
         this.plan = plan;
         this.clock = clock;
+        this.logCopy = plan.continuous() ? ((LogCopy.Owner) node.admin()).logCopy() : null;
         this.thread = new Thread(
                 this::run,
                 "zab-" + node.status().cluster() + "-" + node.status().id() + "-backup-schedule");
@@ -70,14 +82,23 @@ public final class ScheduledBackups implements AutoCloseable {
         return late.isNegative() ? Duration.ZERO : late;
     }
 
+    public @Nullable Supplier<Duration> lagIfContinuous() {
+        return logCopy == null ? null : logCopy::lag;
+    }
+
+    /** Returns the age of the oldest committed record that the copy of the log lacks. It is zero without a copy. */
+    public Duration lag() {
+        return logCopy == null ? Duration.ZERO : logCopy.lag();
+    }
+
     void run() {
         long retrySeconds = RETRY_SECONDS_MIN;
         try {
             while (!closed) {
-                Duration pause;
                 try {
-                    pause = writeIfDue();
+                    Duration pause = writeIfDue();
                     retrySeconds = RETRY_SECONDS_MIN;
+                    boolean _ = wakeups.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
                 } catch (IOException | ExecutionException | TimeoutException | RuntimeException | OutOfMemoryError e) {
                     Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
                     if (closed
@@ -85,7 +106,7 @@ public final class ScheduledBackups implements AutoCloseable {
                             || node.status().role() == Role.STOPPED) {
                         return;
                     }
-                    pause = Duration.ofSeconds(
+                    Duration pause = Duration.ofSeconds(
                             Math.min(retrySeconds, plan.interval().toSeconds()));
                     retrySeconds = Math.min(2 * retrySeconds, RETRY_SECONDS_MAX);
                     LOG.warn(
@@ -93,17 +114,25 @@ public final class ScheduledBackups implements AutoCloseable {
                             plan.directory(),
                             pause.toSeconds(),
                             String.valueOf(cause));
+                    awaitRetry(pause);
                 }
-                TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
+    /** The copy of the log ends a long pause when it finds that the share has returned. */
+    private void awaitRetry(Duration pause) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(Math.min(pause.toNanos(), URGENT_RETRY_NANOS));
+        boolean _ = wakeups.tryAcquire(pause.toNanos() - URGENT_RETRY_NANOS, TimeUnit.NANOSECONDS);
+    }
+
     /** Returns the time until the next backup. */
     Duration writeIfDue() throws IOException, ExecutionException, TimeoutException, InterruptedException {
         BackupFolder folder = awaitFolder();
+        LogCopy copy = startLogCopy(folder);
+        wakeups.drainPermits();
         Files.createDirectories(folder.path());
         try {
             folder.recordAddresses(node.admin().addresses().values());
@@ -120,8 +149,13 @@ public final class ScheduledBackups implements AutoCloseable {
             newestNanos = System.nanoTime() - Math.clamp(age, 0, Long.MAX_VALUE / 2);
             hasBackup = true;
         }
-        if (!hasBackup || !overdue().isZero()) {
-            write(folder, newest == null ? 1 : newest.number() + 1);
+        boolean scheduled = !hasBackup || !overdue().isZero();
+        String early = scheduled || copy == null ? null : copy.whyBackupIsDue();
+        if (early != null) {
+            LOG.info("Writing a backup before its time, because {}", early);
+        }
+        if (scheduled || early != null) {
+            write(folder, newest == null ? 1 : newest.number() + 1, copy);
         }
         // Observers wake at different times, so that the first usually writes the backup for all.
         long spread = folder.shared() ? Math.min(plan.interval().toMillis() / 10, TimeUnit.MINUTES.toMillis(10)) : 0;
@@ -130,20 +164,68 @@ public final class ScheduledBackups implements AutoCloseable {
                 .plusMillis(ThreadLocalRandom.current().nextLong(spread + 1));
     }
 
-    private void write(BackupFolder folder, long number)
+    /** Returns null without a copy. A node that skips data can write no backup for its log to follow. */
+    private @Nullable LogCopy startLogCopy(BackupFolder folder) throws TimeoutException, InterruptedException {
+        if (logCopy != null && !logCopy.isStarted()) {
+            node.awaitReady(READY_TIMEOUT);
+            if (node.admin().incompleteReason() != null) {
+                return null;
+            }
+            String clusterId = Objects.requireNonNull(node.admin().clusterId());
+            logCopy.start(folder.path(), clusterId, node.status().id().value(), wakeups::release);
+        }
+        return logCopy;
+    }
+
+    private void write(BackupFolder folder, long number, @Nullable LogCopy copy)
             throws IOException, ExecutionException, TimeoutException, InterruptedException {
         node.awaitReady(READY_TIMEOUT);
         folder.deletePartialFiles(clock.instant());
         long started = System.nanoTime();
         Path file = folder.file(number, clock.instant(), node.status().id().value());
-        Zxid zxid = node.admin().backup(file, WRITE_TIMEOUT).get();
+        Zxid zxid = writeMakingRoom(folder, file, copy);
         newestNanos = started;
         hasBackup = true;
         LOG.info("Wrote the backup {} at zxid {}", file, zxid);
         try {
-            folder.retainNewest(plan.keep());
-        } catch (IOException e) {
+            deleteOutdated(folder, copy);
+        } catch (IOException | ZabException e) {
             LOG.warn("Cannot delete an old backup. Check the permissions of {}: {}", folder.path(), e.toString());
+        }
+        if (copy != null) {
+            copy.onBackup(file, zxid);
+        }
+    }
+
+    private Zxid writeMakingRoom(BackupFolder folder, Path file, @Nullable LogCopy copy)
+            throws IOException, ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return node.admin().backup(file, WRITE_TIMEOUT).get();
+            } catch (ExecutionException e) {
+                boolean ofDisk =
+                        e.getCause() instanceof ZabException failure && failure.getCause() instanceof IOException;
+                if (copy == null || !ofDisk || !copy.makeRoomForBackup()) {
+                    throw e;
+                }
+                folder.retainNewest(plan.keep());
+            }
+        }
+    }
+
+    /** Early backups do not shorten the time that the scheduled ones would cover, unless the disk is full. */
+    private void deleteOutdated(BackupFolder folder, @Nullable LogCopy copy) throws IOException {
+        if (copy == null || copy.hasRunOutOfSpace()) {
+            folder.retainNewest(plan.keep());
+        } else {
+            Instant now = clock.instant();
+            Duration covered = plan.interval().multipliedBy(plan.keep() - 1L);
+            folder.retain(
+                    plan.keep(),
+                    time -> !time.isAfter(now) && Duration.between(time, now).compareTo(covered) < 0);
+        }
+        if (copy == null) {
+            LogCleanup.deleteUnneeded(folder.path()); // An earlier process may have copied its log.
         }
     }
 

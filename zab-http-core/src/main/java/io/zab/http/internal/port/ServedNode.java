@@ -25,7 +25,7 @@ public record ServedNode(
                 new TlsMetrics(node, links).bindTo(registry);
             }
             if (backups != null) {
-                new BackupMetrics(node, backups::age, backups::overdue).bindTo(registry);
+                new BackupMetrics(node, backups::age, backups::overdue, backups.lagIfContinuous()).bindTo(registry);
             }
         };
     }
