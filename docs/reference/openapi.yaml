@@ -1391,6 +1391,7 @@ components:
       type: object
       required: [records]
       properties:
+        limitBytes: {type: [integer, 'null'], format: int64, description: The sum of the maps' bytes at which they stop growing.}
         records:
           type: array
           items:
@@ -1401,6 +1402,17 @@ components:
               activeVersion: {type: integer}
               mayRead: {type: boolean, description: Whether this request's token may read the entries.}
               mayWrite: {type: boolean}
+              updates:
+                type: object
+                description: This node's updates since its start, by outcome. The other counts cover the same time.
+                properties:
+                  applied: {type: integer, format: int64}
+                  threw: {type: integer, format: int64}
+                  overloaded: {type: integer, format: int64}
+                  not_applied: {type: integer, format: int64}
+                  unknown: {type: integer, format: int64}
+              functionRuns: {type: integer, format: int64, description: It includes the runs after a conflict.}
+              functionSeconds: {type: number}
               maps: {type: array, items: {$ref: '#/components/schemas/RecordMap'}}
     RecordMap:
       type: object
@@ -1415,6 +1427,7 @@ components:
         exampleValue: {type: string}
         entries: {type: integer}
         bytes: {type: integer, format: int64, description: The estimated heap.}
+        conflicts: {type: integer, format: int64, description: This node's batches of updates that ran again because of this map.}
     RecordEntry:
       type: object
       required: [map]

@@ -2,9 +2,8 @@ package io.zab.heap;
 
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 
@@ -25,10 +24,13 @@ public final class RecordCounts {
         }
     }
 
+    /** A command names a map with one byte. */
+    private static final int MAPS_MAX = 256;
+
     private final String record;
     private final IntSupplier activeVersion;
     private final LongAdder[] updates = new LongAdder[Outcome.values().length];
-    private final Map<String, LongAdder> conflicts = new ConcurrentHashMap<>();
+    private final AtomicLongArray conflicts = new AtomicLongArray(MAPS_MAX);
     private final AtomicLong runs = new AtomicLong();
     private final AtomicLong runNanos = new AtomicLong();
 
@@ -42,9 +44,9 @@ public final class RecordCounts {
         adderOf(outcome).increment();
     }
 
-    /** Counts a command that has lost because of this map. */
-    public void onConflict(String map) {
-        conflicts.computeIfAbsent(map, _ -> new LongAdder()).increment();
+    /** Counts a command that has lost because of the map at this position in its record. */
+    public void onConflict(int map) {
+        conflicts.incrementAndGet(map);
     }
 
     /** Counts one run of a function. Only the record's update thread calls it, so it needs no atomic instruction. */
@@ -66,9 +68,8 @@ public final class RecordCounts {
         return adderOf(outcome).sum();
     }
 
-    public long conflicts(String map) {
-        LongAdder count = conflicts.get(map);
-        return count == null ? 0 : count.sum();
+    public long conflicts(int map) {
+        return conflicts.get(map);
     }
 
     /** Returns how often functions have run, which includes the repetitions after conflicts. */

@@ -8,12 +8,14 @@ import io.zab.Timeouts;
 import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.heap.RecordCounts;
 import io.zab.heap.SharedHeap;
 import io.zab.protocol.PeerMembers;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.heap.RecordLimit;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.record.RecordHost;
+import io.zab.runtime.record.RecordMachine;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.Footprint;
 import io.zab.runtime.request.PendingAnswer;
@@ -38,6 +40,7 @@ final class NodeMountHost implements RecordHost, SharedHeap.Owner {
     private final ControlDriver driver;
     private final NodeScope scope;
     private final String label;
+    private final RecordCounts counts;
 
     NodeMountHost(MountSpec mount, Node node, NodeConfig config, ControlDriver driver, NodeScope scope) {
         this.scope = scope;
@@ -46,6 +49,10 @@ final class NodeMountHost implements RecordHost, SharedHeap.Owner {
         this.node = node;
         this.config = config;
         this.driver = driver;
+        this.counts = new RecordCounts(mount.name(), () -> driver.active().activeVersion(mount.id()));
+        if (mount.machine() instanceof RecordMachine) {
+            driver.recordLimit().add(counts);
+        }
     }
 
     @Override
@@ -56,6 +63,11 @@ final class NodeMountHost implements RecordHost, SharedHeap.Owner {
     @Override
     public RecordLimit heap() {
         return driver.recordLimit();
+    }
+
+    @Override
+    public RecordCounts counts() {
+        return counts;
     }
 
     @Override

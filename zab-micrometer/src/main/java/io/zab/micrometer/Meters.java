@@ -2,6 +2,7 @@ package io.zab.micrometer;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,9 +13,11 @@ import io.zab.ZabNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /** Registers one node's meters in one registry, and remembers them for removal. Not thread-safe. */
 final class Meters {
@@ -99,6 +102,20 @@ final class Meters {
     /** Registers a counter that reads its total from {@code source}. The caller must keep that reachable. */
     <T> void total(String name, String description, T source, ToDoubleFunction<T> total, String... tags) {
         keep(FunctionCounter.builder(name, source, total)
+                .description(description)
+                .tags(common.and(tags))
+                .register(registry));
+    }
+
+    /** Like {@link #total}, for a timer. */
+    <T> void totalTime(
+            String name,
+            String description,
+            T source,
+            ToLongFunction<T> count,
+            ToDoubleFunction<T> nanos,
+            String... tags) {
+        keep(FunctionTimer.builder(name, source, count, nanos, TimeUnit.NANOSECONDS)
                 .description(description)
                 .tags(common.and(tags))
                 .register(registry));

@@ -26,14 +26,14 @@ import java.util.function.Function;
  *
  * <p>Every meter has the tags {@code zab.cluster} and {@code zab.node}, so several nodes can share a registry. The second
  * is the node's id, or {@code observer} for an observer with a random id. Counters and timers start at the time of
- * binding. Close this binder before binding another one with the same tags.
+ * binding, and a record's at the node's start. Close this binder before binding another one with the same tags.
  *
  * <p>If you push metrics, add a common tag for the host, to tell observers with random ids apart. Observers that share
  * one registry need fixed ids below 32,768.
  *
  * <p>The two latency timers have histogram buckets from 250 µs to 5 s. Above 5,000 proposals per second, the commit
- * latency is measured on a random sample of about that rate, so take the throughput from {@code zab.proposals}. A lag
- * that spans epochs counts only the records of the latest epoch. The {@code peer} tag names each other voter. Its
+ * latency is measured on a random sample of about that rate, so take the throughput from {@code zab.proposals}, or
+ * for a record from {@code zab.record.updates}. A lag that spans epochs counts only the records of the latest epoch. The {@code peer} tag names each other voter. Its
  * gauges appear and disappear with voter changes, and none names an observer.
  */
 public final class ZabMetrics implements MeterBinder, AutoCloseable {

@@ -5,6 +5,7 @@ import io.zab.codec.MapCodec;
 import io.zab.codec.MapLayout;
 import io.zab.codec.RecordSchema;
 import io.zab.concurrent.ZabFuture;
+import io.zab.heap.RecordCounts;
 import io.zab.record.state.Key;
 import io.zab.record.state.RecordState;
 import io.zab.record.view.EncodedMap;
@@ -69,6 +70,10 @@ public final class RecordEntries<S> {
 
     public int activeVersion() {
         return record.host().activeVersion();
+    }
+
+    public RecordCounts counts() {
+        return record.host().counts();
     }
 
     /** Returns this node's state without waiting. It may be stale, and is empty during a restore. */

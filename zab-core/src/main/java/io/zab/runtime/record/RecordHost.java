@@ -2,6 +2,7 @@ package io.zab.runtime.record;
 
 import io.zab.MountHost;
 import io.zab.ZabException;
+import io.zab.heap.RecordCounts;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.heap.RecordLimit;
 import io.zab.runtime.request.Callbacks;
@@ -16,6 +17,8 @@ public interface RecordHost extends MountHost, FootprintHost {
     NodeScope scope();
 
     RecordLimit heap();
+
+    RecordCounts counts();
 
     Callbacks callbacks();
 

@@ -3,7 +3,10 @@ package io.zab.runtime.record;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
+import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
 import io.zab.ZabException;
+import io.zab.heap.RecordCounts;
 import io.zab.record.update.Update;
 import io.zab.record.view.FirstPuts;
 import io.zab.runtime.request.PendingAnswer;
@@ -60,9 +63,11 @@ final class UpdateCall<S> extends PendingAnswer implements Update<S> {
         Worker worker = updater.worker;
         worker.calls.begin(this, revoke);
         worker.setInUpdate(true);
+        long start = System.nanoTime();
         try {
             return function.apply(state);
         } finally {
+            host.counts().onRun(System.nanoTime() - start);
             worker.setInUpdate(false);
             worker.calls.end();
             revoke = () -> {};
@@ -79,12 +84,32 @@ final class UpdateCall<S> extends PendingAnswer implements Update<S> {
     @Override
     protected void onDelivery(@Nullable Throwable failure) {
         updater.calls.release(failure != null);
+        host.counts().onUpdate(outcomeOf(failure));
         if (failure instanceof ZabException && !counted && phase.get() != Phase.SENT) {
-            count(failure);
+            countAsProposal(failure);
         }
     }
 
-    void count(Throwable failure) {
+    /** Counts an update that was not admitted. */
+    void count(Throwable refusal) {
+        host.counts().onUpdate(outcomeOf(refusal));
+        countAsProposal(refusal);
+    }
+
+    private RecordCounts.Outcome outcomeOf(@Nullable Throwable failure) {
+        if (failure == null) {
+            return RecordCounts.Outcome.APPLIED;
+        } else if (counted && !(failure instanceof PayloadTooLargeException)) {
+            return RecordCounts.Outcome.THREW;
+        } else if (failure instanceof OverloadedException) {
+            return RecordCounts.Outcome.OVERLOADED;
+        }
+        return failure instanceof OutcomeUnknownException
+                ? RecordCounts.Outcome.UNKNOWN
+                : RecordCounts.Outcome.NOT_APPLIED;
+    }
+
+    private void countAsProposal(Throwable failure) {
         host.scope().log().metrics().onProposal(deadlineNanos() - Nanos.of(deadline()), failure);
     }
 

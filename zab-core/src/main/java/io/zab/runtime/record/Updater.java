@@ -251,6 +251,9 @@ final class Updater<S> implements Driver<S> {
                     worker.wake();
                 }
             } else if (failure == null) {
+                if (result instanceof Decision lost && lost.map() >= 0) {
+                    host.counts().onConflict(lost.map());
+                }
                 report(_ -> proposer.onLost(attempt, took));
             } else if (failure instanceof NotAppliedException) {
                 report(_ -> proposer.onNotApplied(attempt, failure));

@@ -135,6 +135,21 @@ class RecordRoutesTest {
     }
 
     @Test
+    void listCountsThisNodesUpdates() throws Exception {
+        MeteringService service = start();
+        service.metering.execute(all -> all.tenants().put("t1", ACME)).get();
+
+        var list = service.send(OPERATOR, "GET /records", "");
+
+        Map<?, ?> metering = list.objects("records").getFirst();
+        assertThat(((Map<?, ?>) metering.get("updates")).get("applied")).isEqualTo(1L);
+        assertThat((Long) metering.get("functionRuns")).isPositive();
+        assertThat(((Number) metering.get("functionSeconds")).doubleValue()).isPositive();
+        assertThat((Long) list.json().get("limitBytes")).isPositive();
+        assertThat(list.text()).contains("\"conflicts\":0");
+    }
+
+    @Test
     void anonymousAccessShowsNamesAndSizesButNoEntries() throws Exception {
         MeteringService service = start("1", Map.of("zab.http.allow-anonymous", true));
         service.metering.execute(all -> all.tenants().put("t1", ACME)).get();

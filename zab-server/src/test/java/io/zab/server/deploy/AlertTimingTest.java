@@ -151,6 +151,43 @@ class AlertTimingTest {
         assertFires("ZabDiskFillingUp", 6 * 60);
     }
 
+    @Test
+    void mapThatFillsTheHeapInFiveHoursFires() throws Exception {
+        useMapBytes(second -> GIB * second / (5 * HOUR));
+        assertFires("ZabRecordMapGrowing", 70);
+    }
+
+    @Test
+    void mapThatFillsTheHeapInDaysRaisesNoAlert() throws Exception {
+        useMapBytes(second -> GIB * second / (48 * HOUR));
+        assertSilent("ZabRecordMapGrowing", 180);
+    }
+
+    @Test
+    void importOfFiveMinutesRaisesNoAlert() throws Exception {
+        useMapBytes(second -> Math.clamp(second - HOUR, 0, 300) * 2 * MIB);
+        assertSilent("ZabRecordMapGrowing", 180);
+    }
+
+    @Test
+    void replayAfterARestartRaisesNoAlert() throws Exception {
+        useMapBytes(second -> second >= HOUR && second < HOUR + 120 ? 0 : 700 * MIB);
+        assertSilent("ZabRecordMapGrowing", 180);
+    }
+
+    private void useMapBytes(IntFunction<Object> bytes) {
+        series.put("zab_record_bytes{record=\"shop\",map=\"stock\"}", bytes);
+        series.put("zab_record_limit_bytes", _ -> GIB);
+    }
+
+    @Test
+    void conflictsThatRepeatFewRunsRaiseNoAlert() throws Exception {
+        series.put("zab_record_conflicts_total{record=\"shop\",map=\"stock\"}", second -> 20L * second);
+        series.put("zab_record_updates_total{record=\"shop\",outcome=\"applied\"}", second -> 10_000L * second);
+        series.put("zab_record_function_seconds_count{record=\"shop\"}", second -> 10_500L * second);
+        assertSilent("ZabRecordMapHot", 40);
+    }
+
     /** Writes of 1 KiB grow a log to 576 MiB. From then on, each snapshot frees 256 MiB. */
     private static long logBytes(long writesPerSecond, int second) {
         long written = writesPerSecond * 1024 * second;

@@ -5,6 +5,7 @@ import io.zab.ZabNode;
 import io.zab.codec.MapLayout;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.admin.Quorum;
+import io.zab.heap.SharedHeap;
 import io.zab.http.internal.http.Gate;
 import io.zab.http.internal.http.Inputs;
 import io.zab.http.internal.http.Keys;
@@ -83,7 +84,9 @@ public final class RecordRoutes implements RouteTable {
     }
 
     private CompletableFuture<Response> list(Request request) {
-        return CompletableFuture.completedFuture(Response.json(200, RecordList.of(records, request.token())));
+        long limitBytes = SharedHeap.of(node).map(SharedHeap::limitBytes).orElse(Long.MAX_VALUE);
+        return CompletableFuture.completedFuture(
+                Response.json(200, RecordList.of(records, limitBytes, request.token())));
     }
 
     private Route route(String method, String below, Need need, Handler handler) {
