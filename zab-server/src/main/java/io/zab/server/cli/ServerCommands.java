@@ -24,6 +24,7 @@ public final class ServerCommands implements CommandSet {
                                 "snapshot",
                                 "compare",
                                 "repair")),
+                new Section("Use a service's records", List.of("map")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
                 new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")),
                 new Section("Inspect and clean up", List.of("instances", "usage", "purge")),
@@ -45,6 +46,7 @@ public final class ServerCommands implements CommandSet {
             case "members" -> new MembersCommand(terminal);
             case "transfer" -> new TransferCommand(terminal);
             case "finish-upgrade" -> new FinishUpgradeCommand(terminal);
+            case "map" -> MapCommand.create(terminal);
             case "lock" -> new LockCommand(terminal);
             case "instances" -> new InstancesCommand(terminal);
             case "usage" -> new UsageCommand(terminal);

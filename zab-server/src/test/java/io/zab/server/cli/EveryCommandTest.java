@@ -51,6 +51,7 @@ class EveryCommandTest {
             cluster.fill();
 
             useStore();
+            useMaps();
             useConfiguration();
             limitMemory();
             useQueue();
@@ -97,6 +98,14 @@ class EveryCommandTest {
         ask(kind.hasStore(), "put key value");
         ask(kind.hasStore(), "get key");
         ask(kind.hasStore(), "delete key");
+    }
+
+    /** None of these clusters has a record. */
+    private void useMaps() throws Exception {
+        assertThat(ask(true, "map list").out()).isEmpty();
+        for (String line : List.of("get a.b key", "put a.b key 1", "delete a.b key", "export a", "import a")) {
+            ask(false, "map " + line);
+        }
     }
 
     private void useConfiguration() throws Exception {

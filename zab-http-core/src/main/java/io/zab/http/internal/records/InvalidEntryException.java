@@ -11,7 +11,7 @@ public final class InvalidEntryException extends IllegalArgumentException {
     private final String path;
     private final String reason;
 
-    InvalidEntryException(String reason) {
+    public InvalidEntryException(String reason) {
         this(NO_INDEX, "", reason);
     }
 
