@@ -82,6 +82,15 @@ final class PackedKeys {
                 : Arrays.compareUnsigned(bytes, offsets[index], offsets[index + 1], other, from, to);
     }
 
+    /**
+     * Returns whether a key may stand for the first of a child's keys. A lower one may, so that taking from a queue copies no keys
+     * of the branches, unless it would take more heap.
+     */
+    boolean bounds(int index, PackedKeys child) {
+        int order = compare(index, child, 0);
+        return order == 0 || (order < 0 && length(index) <= Math.min(child.length(0), PACKED_BYTES_MAX));
+    }
+
     /** Returns the index of a key, or else the complement of the index at which it belongs. */
     int search(byte[] key) {
         int low = 0;

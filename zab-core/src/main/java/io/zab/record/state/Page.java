@@ -7,8 +7,9 @@ import java.util.Arrays;
  * Immutable. Its arrays have no spare capacity.
  *
  * <p><b>Invariant:</b> in a tree, all leaves have the same depth. A page has at most {@link #WIDTH_MAX} items, and unless it is
- * the root at least {@link #WIDTH_MIN}. A branch has at least two children, and the lowest key of each. A page that a method
- * here returns may be too wide or too narrow itself, but the pages below it are not.
+ * the root at least {@link #WIDTH_MIN}. A branch has at least two children. Its key for each {@linkplain PackedKeys#bounds bounds}
+ * that child's first key, and exceeds all keys of the children before. A page that a method here returns may be too wide or too
+ * narrow itself, but the pages below it are not.
  */
 final class Page {
     static final int WIDTH_MAX = 40;
@@ -136,8 +137,8 @@ final class Page {
                     ? splice(0, 2, parentOf(child, child(1)))
                     : splice(at - 1, at + 1, parentOf(child(at - 1), child));
         }
-        boolean sameLowest = child.size == childSize(at) || keys.compare(at, child.keys, 0) == 0;
-        return with(at, sameLowest ? keys : keys.splice(at, at + 1, child.keys.slice(0, 1)), child, child.size);
+        boolean bounded = child.size == childSize(at) || keys.bounds(at, child.keys);
+        return with(at, bounded ? keys : keys.splice(at, at + 1, child.keys.slice(0, 1)), child, child.size);
     }
 
     /** Returns the root of a tree with the entries below this position. */

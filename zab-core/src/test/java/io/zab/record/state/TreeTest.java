@@ -233,7 +233,10 @@ class TreeTest {
                 checkPage(child, false);
                 assertEquals(page.height - 1, child.height);
                 assertEquals(child.size(), page.childSize(at));
-                assertEquals(new Key(child.keys.get(0)), new Key(page.keys.get(at)));
+                Key bound = new Key(page.keys.get(at));
+                Key first = new Key(child.keys.get(0));
+                assertTrue(bound.equals(first) || (bound.compareTo(first) < 0 && bound.bytes().length <= Math.min(first.bytes().length, PackedKeys.PACKED_BYTES_MAX)));
+                assertTrue(at == 0 || highestKey(page.child(at - 1)).compareTo(bound) < 0);
                 size += child.size();
                 newest = Math.max(newest, child.newest());
                 bytes += child.heapBytes();
@@ -244,6 +247,11 @@ class TreeTest {
         assertEquals(newest, page.newest());
         assertEquals(bytes, page.heapBytes());
         assertEquals(padding, page.paddingBytes());
+    }
+
+    private static Key highestKey(Page page) {
+        int last = page.width() - 1;
+        return page.height == 0 ? new Key(page.keys.get(last)) : highestKey(page.child(last));
     }
 
     private void checkQueries(Shape shape) {
