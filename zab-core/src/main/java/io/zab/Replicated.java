@@ -153,12 +153,13 @@ public final class Replicated<S extends Record> {
 
     /**
      * Like {@link #read}, but for this node's current state, which may be stale. Once the node has caught up after its start, it
-     * needs no quorum. It also returns the state that {@link Backups#load} has read.
+     * needs no quorum, and its future is complete at once unless the node restores a snapshot. It also returns the state that
+     * {@link Backups#load} has read.
      */
     public CompletableFuture<S> readLocal() {
         return mount.isSalvaged()
                 ? ZabFuture.completed(record.view())
-                : record.outsideUpdate(() -> mount.readLocal(_ -> record.view()));
+                : record.outsideUpdate(() -> record.readLocal(() -> mount.readLocal(_ -> record.view())));
     }
 
     /**

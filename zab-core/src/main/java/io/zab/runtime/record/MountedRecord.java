@@ -8,6 +8,7 @@ import io.zab.codec.MapCodec;
 import io.zab.codec.RecordSchema;
 import io.zab.concurrent.ZabFuture;
 import io.zab.record.state.Patch;
+import io.zab.record.state.RecordState;
 import io.zab.record.view.ReadObserver;
 import io.zab.record.view.Views;
 import io.zab.runtime.request.RequestExceptions;
@@ -40,6 +41,7 @@ public final class MountedRecord<S> implements MountListener {
     private final RecordMachine machine;
     private final OpenWatches watches = new OpenWatches();
     private volatile @Nullable Running<S> running;
+    private volatile boolean closing;
 
     public MountedRecord(String name, Class<S> type) {
         this.name = name;
@@ -73,6 +75,23 @@ public final class MountedRecord<S> implements MountListener {
     /** Returns the latest state. Call it on the apply thread, or without a node. */
     public S view() {
         return Views.of(schema, machine.state(), ReadObserver.NONE);
+    }
+
+    /**
+     * Returns the latest state at once if the node serves it, and otherwise what {@code queued} does, which waits or fails as any
+     * local read. The apply thread publishes each state before it completes a request, so both ways see the same.
+     */
+    public CompletableFuture<S> readLocal(Supplier<CompletableFuture<S>> queued) {
+        Running<S> started = running;
+        RecordState head = started == null ? null : ServedState.forLocalRead(machine, started.host.scope());
+        if (head == null || closing) {
+            return queued.get();
+        }
+        try {
+            return ZabFuture.completed(Views.of(schema, head, ReadObserver.NONE));
+        } catch (RuntimeException e) {
+            return ZabFuture.failed(e); // The record's constructor has thrown it.
+        }
     }
 
     /** Returns what {@code read} does, unless the caller is a function of this record. Its transaction would not include that read. */
@@ -161,6 +180,7 @@ public final class MountedRecord<S> implements MountListener {
 
     @Override
     public void onClosing() {
+        closing = true;
         Running<S> started = running();
         started.waiters.close();
         started.updater.close(System.nanoTime() + CLOSE_NANOS);

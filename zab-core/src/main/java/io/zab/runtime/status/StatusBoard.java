@@ -71,6 +71,7 @@ public final class StatusBoard {
     private volatile long leaderSilenceMaxNanos = Long.MAX_VALUE;
     private volatile @Nullable Long firstReadyNanos;
     private volatile boolean caughtUp;
+    private volatile boolean restoring;
 
     private volatile List<RoleChange> roleChanges = List.of();
     private volatile List<FailoverStep> steps = List.of();
@@ -154,6 +155,15 @@ public final class StatusBoard {
     /** Publishes the last applied zxid. Apply thread. */
     public void publishApplied(Zxid zxid) {
         applied = zxid;
+    }
+
+    /** Publishes whether a snapshot is restored only in part, which lasts if that fails. Apply thread. */
+    public void publishRestoring(boolean inPart) {
+        restoring = inPart;
+    }
+
+    public boolean isRestoring() {
+        return restoring;
     }
 
     /** Publishes which data this node skips. Apply thread. */

@@ -235,7 +235,10 @@ class TreeTest {
                 assertEquals(child.size(), page.childSize(at));
                 Key bound = new Key(page.keys.get(at));
                 Key first = new Key(child.keys.get(0));
-                assertTrue(bound.equals(first) || (bound.compareTo(first) < 0 && bound.bytes().length <= Math.min(first.bytes().length, PackedKeys.PACKED_BYTES_MAX)));
+                assertTrue(bound.equals(first)
+                        || (bound.compareTo(first) < 0
+                                && bound.bytes().length
+                                        <= Math.min(first.bytes().length, PackedKeys.PACKED_BYTES_MAX)));
                 assertTrue(at == 0 || highestKey(page.child(at - 1)).compareTo(bound) < 0);
                 size += child.size();
                 newest = Math.max(newest, child.newest());
