@@ -71,7 +71,7 @@ class LockInventoryTest {
                     """),
             new Safe(
                     "Only one function of a record and the threads that it forks take the lock",
-                    "core/Batch core/Draft core/RunLimits core/ReadIndex"),
+                    "core/Batch core/Draft core/RunLimits core/ConditionReads"),
             new Safe("The object belongs to one thread", """
                     core/StreamedValue spring-boot-starter/JsonCodec zookeeper/MalformedException
                     """),

@@ -3,7 +3,6 @@ package io.zab.runtime.record;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A record's watches, which may precede its node. It hands their openings and closings to {@link Watches}. Thread-safe. */
 final class OpenWatches {
     private final AtomicLong numbers = new AtomicLong();
-    private final Map<Long, Watch> all = new ConcurrentHashMap<>();
+    private final Map<Long, Watch> all = new ConcurrentSkipListMap<>();
     private final NavigableMap<Long, Watch> opened = new ConcurrentSkipListMap<>();
 
     /** Only a watch that was polled as opened comes here, so a stalled listener cannot make it grow. */

@@ -209,6 +209,17 @@ class RangeConflictTest {
     }
 
     @Test
+    void valueThatIsPutAgainAfterItsRangeWasDeletedIsStored() {
+        commands.write(all -> {
+            String kept = all.map().get(20);
+            all.map().headMap(90).clear();
+            return all.map().put(20, kept);
+        });
+
+        assertThat(commands.read().map()).containsOnlyKeys(20, 90);
+    }
+
+    @Test
     void batchCountsTheSizesThatItsDeletionsSplit() {
         commands.write(all -> IntStream.range(100, 200)
                 .mapToObj(key -> all.map().put(key, ""))

@@ -99,6 +99,7 @@ final class Programs {
             at -> done(at.range()::clear) + at.store.numbers().size(),
             at -> done(at.range()::clear) + at.range(),
             at -> at.range().size(),
+            at -> keepFirst(at.range()),
             at -> at.range().toString(),
             at -> at.range().descendingMap().pollFirstEntry(),
             at -> at.store.numbers().size(),
@@ -161,6 +162,12 @@ final class Programs {
         Long key = keys.next();
         keys.remove();
         return key;
+    }
+
+    private static Object keepFirst(NavigableMap<Long, Long> range) {
+        Map.Entry<Long, Long> first = range.pollFirstEntry();
+        range.clear();
+        return range.put(first.getKey(), first.getValue());
     }
 
     /** An iterator still knows its next key after that has been deleted. */
