@@ -1,6 +1,7 @@
 package io.zab.benchmarks;
 
 import io.zab.benchmarks.clients.ClientsCommand;
+import io.zab.benchmarks.heap.EntriesCommand;
 import io.zab.benchmarks.heap.HeapCommand;
 import io.zab.benchmarks.heap.PauseCommand;
 import io.zab.benchmarks.idle.IdleCommand;
@@ -18,6 +19,7 @@ import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.WarmUp;
+import io.zab.benchmarks.transactions.TransactionsCommand;
 import io.zab.benchmarks.volume.VolumesCommand;
 import io.zab.benchmarks.zookeeper.ZookeeperCommand;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             ReplicationCommand.class,
             RecordCommand.class,
+            TransactionsCommand.class,
             VolumesCommand.class,
             LinksCommand.class,
             ScaleCommand.class,
@@ -49,7 +52,8 @@ import picocli.CommandLine.Option;
             IdleCommand.class,
             RestartCommand.class,
             HeapCommand.class,
-            PauseCommand.class
+            PauseCommand.class,
+            EntriesCommand.class
         },
         showDefaultValues = true,
         sortOptions = false,

@@ -24,7 +24,13 @@ public final class Daemons implements AutoCloseable {
 
     private static final int LOG_LINES = 20;
 
-    private record Daemon(Process process, Path log) {}
+    private record Daemon(Process process, Path log) {
+        IOException failure(String event) throws IOException {
+            List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+            return new IOException(event + ". Its " + log.getFileName() + " ends with:\n"
+                    + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
+        }
+    }
 
     private final Path directory;
     private final List<Daemon> started = new ArrayList<>();
@@ -45,16 +51,35 @@ public final class Daemons implements AutoCloseable {
 
     /** Starts a program. It inherits only the PATH, so that no variable points it to a real cluster. */
     public Process start(String name, Map<String, String> variables, String... command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", SUPERVISOR, name);
-        builder.command().addAll(List.of(command));
+        Daemon daemon = launch(
+                name,
+                variables,
+                Stream.concat(Stream.of("sh", "-c", SUPERVISOR, name), Stream.of(command))
+                        .toList());
+        started.add(daemon);
+        return daemon.process();
+    }
+
+    /** Runs a short program in the same environment, and fails with the end of its output unless it succeeds. */
+    public void run(String name, String... command) throws Exception {
+        Daemon tool = launch(name, Map.of(), List.of(command));
+        try {
+            if (Waits.get(tool.process().onExit()).exitValue() != 0) {
+                throw tool.failure("A program has failed");
+            }
+        } finally {
+            tool.process().destroyForcibly();
+        }
+    }
+
+    private Daemon launch(String name, Map<String, String> variables, List<String> command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().clear();
         builder.environment().putAll(Map.of("PATH", path(), "HOME", directory.toString(), "LANG", "C.UTF-8"));
         builder.environment().putAll(variables);
         Path log = directory.resolve(name + ".log");
         builder.directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-        Process process = builder.start();
-        started.add(new Daemon(process, log));
-        return process;
+        return new Daemon(builder.start(), log);
     }
 
     /** Waits until a loopback port accepts connections. Fails with the end of a process's output if it has ended. */
@@ -62,10 +87,7 @@ public final class Daemons implements AutoCloseable {
         Waits.until("port " + port + " accepts connections", () -> {
             for (Daemon daemon : started) {
                 if (!daemon.process().isAlive()) {
-                    List<String> lines = Files.readAllLines(daemon.log(), StandardCharsets.ISO_8859_1);
-                    throw new IOException("A server has ended. Its "
-                            + daemon.log().getFileName() + " ends with:\n"
-                            + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
+                    throw daemon.failure("A server has ended");
                 }
             }
             try (Socket socket = new Socket(Loopback.HOST, port)) {

@@ -42,10 +42,20 @@ public final class NetworkDelay {
 
     /** Applies the option to all servers that start from now on. */
     public void apply(CommandLine commandLine) {
+        use(roundTrip(commandLine, "--round-trip", millis));
+    }
+
+    /** Converts an option's milliseconds to a round trip. */
+    public static Duration roundTrip(CommandLine commandLine, String option, double millis) {
         if (!(millis >= 0 && millis <= 200)) {
-            throw new ParameterException(commandLine, "--round-trip is " + millis + ". Use 0 to 200");
+            throw new ParameterException(commandLine, option + " is " + millis + ". Use 0 to 200");
         }
-        System.setProperty(PROPERTY, String.valueOf(Math.round(millis * 1e6 / 2)));
+        return Duration.ofNanos(Math.round(millis * 1e6));
+    }
+
+    /** Applies a round trip to all servers that start from now on. */
+    public static void use(Duration roundTrip) {
+        System.setProperty(PROPERTY, String.valueOf(roundTrip.toNanos() / 2));
     }
 
     /** Returns the option that gives one child JVM's relays another round trip. */
