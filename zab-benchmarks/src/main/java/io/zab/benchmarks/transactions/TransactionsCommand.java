@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -64,7 +65,9 @@ public final class TransactionsCommand extends Subcommand {
     @Option(names = "--repetitions", description = "Measurements per load.")
     private int repetitions = 3;
 
-    @Option(names = "--warmup", description = "The most seconds of load until the rates of zab's JVMs are steady.")
+    @Option(
+            names = "--warmup",
+            description = "The most seconds of load until the rates of zab's JVMs are steady. 0 skips it.")
     private double warmup = 120;
 
     @Option(names = "--peer-warmup", description = "The same for PostgreSQL and for etcd, with their clients.")
@@ -110,8 +113,8 @@ public final class TransactionsCommand extends Subcommand {
                 Options.duration(commandLine, "--seconds", seconds),
                 Options.positive(commandLine, "--repetitions", repetitions));
         Runner runner = new Runner(commandLine.getErr());
-        WarmUp zabWarmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
-        WarmUp peerWarmUp = new WarmUp(Options.duration(commandLine, "--peer-warmup", peerWarmup), runner);
+        Optional<WarmUp> zabWarmUp = warmUp(commandLine, "--warmup", warmup, runner);
+        Optional<WarmUp> peerWarmUp = warmUp(commandLine, "--peer-warmup", peerWarmup, runner);
         DataDirectory data = new DataDirectory(commandLine, directory);
         PrintWriter out = commandLine.getOut();
         out.printf(
@@ -133,9 +136,10 @@ public final class TransactionsCommand extends Subcommand {
                     var suite = new TransactionSuite(
                             stores, rows.stream().distinct().toList(), roundTrip, runner);
                     if (roundTrip.equals(roundTrips.getFirst())) {
-                        suite.warmUp("zab", List.of(Contender.RECORD, Contender.MACHINE), zabWarmUp);
-                        suite.warmUp("postgresql", List.of(Contender.POSTGRESQL), peerWarmUp);
-                        suite.warmUp("etcd", List.of(Contender.ETCD), peerWarmUp);
+                        zabWarmUp.ifPresent(
+                                each -> suite.warmUp("zab", List.of(Contender.RECORD, Contender.MACHINE), each));
+                        peerWarmUp.ifPresent(each -> suite.warmUp("postgresql", List.of(Contender.POSTGRESQL), each));
+                        peerWarmUp.ifPresent(each -> suite.warmUp("etcd", List.of(Contender.ETCD), each));
                     }
                     suite.measure(plan, tables);
                     stores.forEach((system, store) -> runner.attempt(system.toString(), store::close));
@@ -144,10 +148,20 @@ public final class TransactionsCommand extends Subcommand {
             }
         } finally {
             NetworkDelay.use(Duration.ZERO);
-            out.printf("%s", tables.markdown() + zabWarmUp.notes() + peerWarmUp.notes())
+            out.printf(
+                            "%s",
+                            tables.markdown()
+                                    + zabWarmUp.map(WarmUp::notes).orElse("")
+                                    + peerWarmUp.map(WarmUp::notes).orElse(""))
                     .flush();
         }
         return runner.status();
+    }
+
+    private static Optional<WarmUp> warmUp(CommandLine commandLine, String option, double seconds, Runner runner) {
+        return seconds == 0
+                ? Optional.empty()
+                : Optional.of(new WarmUp(Options.duration(commandLine, option, seconds), runner));
     }
 
     /** Returns the systems that have a row to run, and reports those that are not installed. */

@@ -33,7 +33,7 @@ class TransactionsCommandTest {
                 "--rows=" + Stream.of(Row.values()).map(Row::name).collect(Collectors.joining(",")),
                 "--systems=RECORD,MACHINE",
                 "--round-trips=2",
-                "--warmup=0.1",
+                "--warmup=0",
                 "--ramp=0.1",
                 "--seconds=0.3",
                 "--repetitions=1",
@@ -47,6 +47,23 @@ class TransactionsCommandTest {
         assertThat(out.toString()).contains("in round trips");
         assertThat(directory).isEmptyDirectory();
         assertThat(ProcessHandle.current().children().toList()).isSubsetOf(before);
+    }
+
+    @Test
+    void warmsUpOnceForAllRoundTrips() {
+        int status = execute(
+                "--rows=LEADER_READS",
+                "--systems=RECORD",
+                "--round-trips=20,0",
+                "--warmup=0.1",
+                "--ramp=0.1",
+                "--seconds=0.3",
+                "--repetitions=1",
+                "--dir=" + DATA);
+
+        assertThat(status).as(progress::toString).isZero();
+        assertThat(progress.toString()).containsOnlyOnce("warm-up at");
+        assertThat(out.toString()).contains("at the leader | 0 | ", "at the leader | 20 | ");
     }
 
     @Test
