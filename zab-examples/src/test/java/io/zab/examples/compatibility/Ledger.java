@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,15 +20,36 @@ import java.util.concurrent.CompletionException;
 /**
  * The load on a record. Each update reads a counter that all nodes write, and adds one entry under its next number. So a lost
  * update leaves no entry, and a repeated one leaves two. Once an update has completed, it appends {@code NUMBER NAME ID} to a shared file.
+ *
+ * <p>A second update moves a window of numbers. It reads the window only by ranges, and deletes its start as a range.
  */
 final class Ledger {
+    static final int WINDOW_MAX = 12;
+
     record Entry(UUID id, Instant time, List<String> authors) {}
 
-    record Books(Map<String, Long> counters, NavigableMap<Long, Entry> entries) {
+    record Books(Map<String, Long> counters, NavigableMap<Long, Entry> entries, NavigableMap<Long, Long> window) {
         long add(UUID id, String author) {
             long number = counters.merge("entries", 1L, Long::sum);
             entries.put(number, new Entry(id, Instant.now(), List.of(author)));
             return number;
+        }
+
+        /** Each number's value is the window's size before it was added, so a stale read of a range leaves a trace. */
+        void moveWindow() {
+            long next = window.isEmpty() ? 0 : window.lastKey() + 1;
+            window.put(next, (long) window.size());
+            if (window.size() == WINDOW_MAX) {
+                window.headMap(next - 1).clear();
+            }
+        }
+
+        boolean hasSerialWindow() {
+            Books serial = new Books(Map.of(), new TreeMap<>(), new TreeMap<>());
+            for (long left = window.isEmpty() ? 0 : window.lastKey() + 1; left > 0; left--) {
+                serial.moveWindow();
+            }
+            return serial.window.equals(window);
         }
     }
 
@@ -66,6 +88,7 @@ final class Ledger {
         try {
             long number = books.update(all -> all.add(id, name)).join();
             Files.writeString(acknowledged, number + " " + name + " " + id + "\n", StandardOpenOption.APPEND);
+            books.execute(Books::moveWindow).join();
             return true;
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof ZabException)) {
@@ -93,6 +116,9 @@ final class Ledger {
                     || !entry.authors().equals(List.of(words[1]))) {
                 return "the update " + line + " has the entry " + entry;
             }
+        }
+        if (!all.hasSerialWindow()) {
+            return "no serial order gives the window " + all.window();
         }
         long ids = all.entries().values().stream().map(Entry::id).distinct().count();
         long counted = all.counters().getOrDefault("entries", 0L);

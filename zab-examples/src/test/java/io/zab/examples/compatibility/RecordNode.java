@@ -90,6 +90,7 @@ final class RecordNode {
                         .backup(Path.of(argument), DEADLINE)
                         .thenApply(_ -> true)
                         .join();
+            case "pending" -> zab.node().admin().pendingUpgrade();
             case "finish" ->
                 zab.node().admin().finishUpgrade(DEADLINE).thenApply(_ -> true).join();
             case "finished" ->

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Upgrades three voters and an observer that all update one record, and the server through which a client connects. The
- * observer and the client each keep one lock, and contend for another. The load pauses only to compare the voters.
+ * Upgrades three voters and an observer that all update one record and delete ranges in it, and the server through which a client connects. The
+ * observer and the client each keep one lock, and contend for another. After the rollout, one voter goes back and
+ * forth again. The load pauses only to compare the nodes.
  */
 @Tag("long")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -63,6 +64,13 @@ class RecordUpgradeTest extends ProcessUpgrade {
 
         upgrade();
 
+        // The observers make the voters hold the records' new format back.
+        await("the held format", () -> ask(nodes.get(1), "pending", "").contains("command format is held back"));
+        restart(1, release, true);
+        verifyStep();
+        assertEqualState();
+        restart(1, CURRENT, false);
+
         server.stop();
         startServer(CURRENT);
         verifyStep();
@@ -73,6 +81,12 @@ class RecordUpgradeTest extends ProcessUpgrade {
         tell(services.get(OBSERVER), "start-load");
         await("the end of the upgrade", () -> confirms(nodes.get(1), "finish", ""));
         await("the recipes' current version", () -> confirms(nodes.get(1), "finished", ""));
+        await(
+                "the records' current format",
+                () -> ask(nodes.get(1), "pending", "").equals("[]"));
+        for (int round = 0; round < Ledger.WINDOW_MAX; round++) {
+            roundOnEachNode();
+        }
         verifyStep();
         assertEqualState();
 
@@ -171,9 +185,9 @@ class RecordUpgradeTest extends ProcessUpgrade {
     @Override
     void assertEqualState() throws Exception {
         tellAll("stop-load");
-        EqualState.assertOn(IDS.size(), id -> {
+        EqualState.assertOn(IDS.size() + 1, id -> {
             Path file = Files.createTempDirectory(directory, "backup").resolve("backup");
-            return confirms(nodes.get(id), "backup", file.toString())
+            return confirms(nodes.getOrDefault(id, services.get(OBSERVER)), "backup", file.toString())
                     ? Optional.of(Files.readAllBytes(file))
                     : Optional.empty();
         });
