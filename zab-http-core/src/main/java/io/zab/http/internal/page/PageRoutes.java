@@ -59,6 +59,10 @@ public final class PageRoutes implements RouteTable {
                         "views.js",
                         "memory.js",
                         "dialog.js",
+                        "records.js",
+                        "entries.js",
+                        "json.js",
+                        "diff.js",
                         "zookeeper.js")
                 .forEach(name -> add("/live/" + name, Need.NOTHING, () -> asset(name)));
     }

@@ -13,6 +13,7 @@ const REQUESTS_MAX = 3;
 const FAILURE_MILLIS = 10000;
 // An action waits this long for a node that is silent or has no quorum. A node that refuses the action says so earlier.
 const OUTAGE_MILLIS = 8000;
+const CONFLICT = 409;
 const STALE = 412;
 
 const inFlight = new Set();
@@ -36,18 +37,19 @@ export function noteOutage(reason, began) {
 /** Drops what the library tells a programmer: the outcome, which would be repeated, and how far the request got. */
 function sentence(error) {
   const plain = error.replace(/^(Not applied|Not read|Outcome unknown): /, '')
+      .replace(/^\[0\]\./, 'at ')
       .replace(/the deadline of \d+ ms passed (after|before) .*/s, () => outage?.reason ?? 'the cluster did not answer in time')
       .replace(/\. Phase: .*/s, '');
   return `${plain.replace(/^./, first => first.toUpperCase())}.`;
 }
 
 /** Fails with an error whose notApplied is true only if the request has had no effect, and never will. */
-async function request(method, path, parameters, timeout, {body, signal} = {}) {
+async function request(method, path, parameters, timeout, {body, signal, parse = JSON.parse} = {}) {
   const query = Object.entries({...parameters, timeout}).map(([key, value]) => `${key}=${encodeURIComponent(value)}`);
   const signals = [AbortSignal.timeout(timeout + TRANSIT_MILLIS), signal].filter(Boolean);
   const response = await fetch(`${path}?${query.join('&')}`,
       {method, body, headers: authorization(), signal: AbortSignal.any(signals)}).catch(() => null);
-  const answer = await response?.json().catch(() => null);
+  const answer = await response?.text().then(text => response.ok ? parse(text) : JSON.parse(text)).catch(() => null);
   if (response?.ok && answer) {
     return answer;
   }
@@ -57,7 +59,7 @@ async function request(method, path, parameters, timeout, {body, signal} = {}) {
     : typeof signal?.reason === 'string' ? sentence(signal.reason) : 'The node did not answer.';
   // A proxy answers 408 or 499 if it gives up on a request that it may have forwarded.
   const refused = status >= 400 && status < 499 && status !== 408;
-  throw Object.assign(new Error(message), {status, notApplied: answer?.outcome ? answer.outcome === 'not_applied' : refused});
+  throw Object.assign(new Error(message), {status, answer, notApplied: answer?.outcome ? answer.outcome === 'not_applied' : refused});
 }
 
 async function inTurn(start) {
@@ -70,8 +72,11 @@ async function inTurn(start) {
   return result;
 }
 
-/** Loads the list that is open. The signal ends the request. */
-export const readList = (list, parameters, signal) => request('GET', `console/${list}`, parameters, READ_MILLIS, {signal});
+/** Loads a document. options.signal ends the request, and options.parse replaces JSON.parse. */
+export const get = (path, parameters, options) => request('GET', path, parameters, READ_MILLIS, options);
+
+/** Loads the list that is open. */
+export const readList = (list, parameters, signal) => get(`console/${list}`, parameters, {signal});
 
 /** Loads what a button needs. */
 export const read = (list, parameters) => inTurn(() => readList(list, parameters));
@@ -103,10 +108,11 @@ function send(path, parameters, timeout, body) {
 async function perform(path, parameters, {what, body, done, stale, timeout = ACTION_MILLIS}) {
   const rewrite = report('WAITING', 'Waiting: ', ...what, '…');
   const answer = await inTurn(() => send(path, parameters, timeout, body)).catch(failure => {
-    const reason = failure.status === STALE && stale || failure.message;
+    const changed = failure.status === STALE || (failure.status === CONFLICT && failure.answer?.index !== undefined);
+    const reason = changed && stale || failure.message;
     const text = failure.notApplied ? rewrite('BAD', 'Not done: ', ...what, `. ${reason}`)
       : rewrite('WARNING', 'Outcome unknown: ', ...what, `. ${reason} It may have happened, or may still happen.`);
-    throw Object.assign(new Error(text), {reported: true, unknown: !failure.notApplied});
+    throw Object.assign(new Error(text), {reported: true, stale: changed, unknown: !failure.notApplied});
   });
   rewrite(answer.warning ? 'WARNING' : 'GOOD', 'Done: ', ...what, '.', ...[done?.(answer) ?? []].flat(), answer.warning ? ` ${answer.warning}.` : '');
 }

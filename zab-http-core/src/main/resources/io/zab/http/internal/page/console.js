@@ -2,22 +2,30 @@
 import {clearResults, post, read, readList, report} from './actions.js';
 import {button, closeDialogs} from './dialog.js';
 import {byId, clock, count, element, exact, nodeTime, onPress, setText, table, update} from './dom.js';
+import {entriesView} from './entries.js';
 import {focusTitle, restoreFocus} from './focus.js';
+import {recordsView} from './records.js';
 import {authorization, signOut} from './token.js';
 import {createViews} from './views.js';
 
 const POLL_MILLIS = 2000;
 const TYPING_MILLIS = 150;
+const FILTER_LENGTH = 128;
+const DATA = '#data?';
 const FORBIDDEN = 403;
 const RELATIVE = new Intl.RelativeTimeFormat('en');
 const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60]];
 
-const views = createViews({read, send, control});
+const views = {
+  ...createViews({read, send: (action, parameters, description) => send(`console/${action}`, parameters, description), control}),
+  data: recordsView,
+  entries: entriesView({send: (path, description) => send(path, {}, description), control}),
+};
 let address = null;
 let list = null;
 let target = '';
-// The cursor of each page up to the current one.
-let cursors = [''];
+// The cursor of each page up to the current one. The first has none.
+let cursors = [null];
 let nextCursor = null;
 let denied = {};
 let rows = new Map();
@@ -30,8 +38,8 @@ let readAt = null;
 let readFailure = '';
 let outage = '';
 
-function send(action, parameters, description) {
-  return post(`console/${action}`, parameters, description).finally(() => refreshIn(TYPING_MILLIS));
+function send(path, parameters, description) {
+  return post(path, parameters, description).finally(() => refreshIn(TYPING_MILLIS));
 }
 
 function control(label, action, handler, destroys) {
@@ -51,7 +59,7 @@ function relative(iso) {
 }
 
 /** Rows that have not changed stay in the document, which keeps the focus and a selection. */
-function showRows(view, entries) {
+function showRows(view, entries, subject) {
   const body = byId('console-list').querySelector('tbody');
   const old = rows;
   rows = new Map();
@@ -61,9 +69,9 @@ function showRows(view, entries) {
     const row = old.get(id) ?? Object.assign(element('tr'), {tabIndex: -1});
     old.delete(id);
     rows.set(id, row);
-    update(row, [entry, denied], () => {
-      const actions = element('div', 'actions', ...view.actions(entry, target).filter(Boolean));
-      const cells = [...view.cells(entry), actions].map(cell => element('td', '', ...[cell].flat()));
+    update(row, [entry, subject, denied], () => {
+      const actions = element('div', 'actions', ...view.actions(entry, subject).filter(Boolean));
+      const cells = [...view.cells(entry, subject), actions].map(cell => element('td', '', ...[cell].flat()));
       // A narrow window shows these instead of the heading row.
       view.headings.forEach((heading, i) => cells[i].dataset.heading = heading);
       return cells;
@@ -99,16 +107,22 @@ function showPage(page) {
   // Deleting a setting needs the same right as changing it.
   denied = {...page.denied, ...page.denied.set && {delete: page.denied.set}};
   nextCursor = page.cursor;
-  showRows(view, page.entries);
+  const subject = page.subject ?? target;
+  showRows(view, page.entries, subject);
   update(byId('console-gauges'), [address, page.budget, page.entries.map(view.id)],
       () => view.gauges?.(page.budget, page.entries) ?? []);
-  update(byId('console-tools'), [address, page.entries.map(view.id), denied],
-      () => view.tools?.(target, page.entries) ?? []);
+  update(byId('console-tools'), [address, subject, page.entries.map(view.id), denied],
+      () => view.tools?.(subject, page.entries) ?? []);
   const reasons = new Set([...byId('console').querySelectorAll('[data-operation]')].map(each => each.title));
   reasons.delete('');
-  showDenial(reasons.size === 0 ? '' : `Some actions are disabled. ${[...reasons].join(' ')}`);
-  setText(byId('console-empty'), page.total > 0 ? '' : byId('filter').value ? 'Nothing matches.' : 'There are none.');
-  setText(byId('console-range'), `Page ${cursors.length} · ${page.entries.length} of ${count(page.total)} entries`);
+  showDenial(page.denial ?? (reasons.size === 0 ? '' : `Some actions are disabled. ${[...reasons].join(' ')}`));
+  setText(byId('console-empty'),
+      page.entries.length > 0 ? '' : page.emptyText ?? (byId('filter').value ? 'Nothing matches.' : 'There are none.'));
+  byId('filter').placeholder = page.searchHint ?? `Filter by ${view.filter}`;
+  const shown = page.entries.length;
+  const range = page.total === undefined ? `${shown} ${shown === 1 ? 'entry' : 'entries'}`
+    : `${shown} of ${count(page.total)} ${view.noun ?? 'entries'}`;
+  setText(byId('console-range'), `Page ${cursors.length} · ${range}`);
   byId('previous').ariaDisabled = String(cursors.length === 1);
   byId('next').ariaDisabled = String(nextCursor === null);
   restoreFocus();
@@ -123,8 +137,13 @@ function showAge() {
 
 async function readPage(view, signal) {
   const parameters = {name: target, filter: byId('filter').value, after: cursors.at(-1)};
-  const [page, budget] =
-    await Promise.all([readList(view.source ?? list, parameters, signal), view.gauges && readList('budget', {}, signal)]);
+  if (view.load) {
+    return view.load(parameters, signal);
+  }
+  const [page, budget] = await Promise.all([
+    readList(view.source ?? list, {...parameters, after: parameters.after ?? ''}, signal),
+    view.gauges && readList('budget', {}, signal),
+  ]);
   return {...page, budget};
 }
 
@@ -177,15 +196,20 @@ function open() {
   if (view) {
     byId('console-title').replaceChildren(view.title, exact(target));
     byId('console-list').replaceChildren(table([...view.headings, ''], []));
-    Object.assign(byId('filter'), {value: '', hidden: !view.filter, placeholder: `Filter by ${view.filter}`});
+    Object.assign(byId('filter'),
+        {value: '', hidden: !view.filter, placeholder: `Filter by ${view.filter}`, maxLength: view.filterLength ?? FILTER_LENGTH});
     focusTitle();
   }
-  turnTo(['']);
+  turnTo([null]);
 }
 
-/** Shows the tabs if the console is available. problem says why the node serves no list. Returns whether a list is open. */
-export function showConsole(available, problem = '') {
-  const wanted = available ? location.hash : '';
+/**
+ * Shows the tabs if the console is available, or only Data for a token that has no other rights. problem says why the node serves no
+ * list. Returns whether a list is open.
+ */
+export function showConsole(available, problem = '', onlyData = false) {
+  const wanted = !available ? '' : onlyData && !location.hash.startsWith('#entries?') ? DATA : location.hash;
+  [...byId('tabs').children].forEach(tab => tab.hidden = onlyData && tab.hash !== DATA);
   if (wanted !== address) {
     address = wanted;
     open();
@@ -201,7 +225,7 @@ export function showConsole(available, problem = '') {
   return list !== null;
 }
 
-byId('filter').oninput = () => turnTo([''], TYPING_MILLIS);
+byId('filter').oninput = () => turnTo([null], TYPING_MILLIS);
 onPress(byId('previous'), () => turnTo(cursors.slice(0, -1)));
 onPress(byId('next'), () => turnTo([...cursors, nextCursor]));
 onPress(byId('console-denied').lastElementChild, signOut);

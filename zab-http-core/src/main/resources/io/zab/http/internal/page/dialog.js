@@ -28,7 +28,7 @@ function confirmOnEnter(event, confirm) {
   }
 }
 
-/** Shows the content. With a verb, it offers to run the action, and stays open if that fails. */
+/** Shows the content. With a verb, it offers to run the action, and stays open if that fails. Returns the dialog. */
 export function showDialog(title, content, {verb, action, destroys} = {}) {
   const problem = element('p', 'problem');
   problem.role = 'alert';
@@ -43,6 +43,9 @@ export function showDialog(title, content, {verb, action, destroys} = {}) {
       setText(problem, '');
       await action().then(() => dialog.close(), failure => {
         setText(problem, failure.message);
+        if (failure.message) {
+          buttons.scrollIntoView({block: 'nearest'});
+        }
         // The first request may have been applied, so the operator must see the list before repeating it.
         confirm.ariaDisabled = String(Boolean(destroys && failure.unknown));
       });
@@ -53,4 +56,5 @@ export function showDialog(title, content, {verb, action, destroys} = {}) {
   dialog.onclose = () => dialog.remove();
   document.body.append(dialog);
   dialog.showModal();
+  return dialog;
 }

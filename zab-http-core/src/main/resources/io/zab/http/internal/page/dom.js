@@ -102,12 +102,12 @@ export function onPress(button, action) {
 const shown = new WeakMap();
 
 /**
- * Replaces the children of target with the result of build(), unless data is the same as last time. A pressed button stays until
+ * Replaces the children of target with the result of build(), unless data is the same as last time. A pressed control stays until
  * a later call, or its click would be lost.
  */
 export function update(target, data, build) {
   const key = JSON.stringify(data);
-  if (shown.get(target) !== key && !target.querySelector('button:active')) {
+  if (shown.get(target) !== key && !target.querySelector(':is(button, a):active')) {
     shown.set(target, key);
     target.replaceChildren(...build());
   }
@@ -116,12 +116,22 @@ export function update(target, data, build) {
 /** Isolates a user's name, so that right-to-left characters in it do not reorder the surrounding text. */
 export const name = text => element('bdi', '', text);
 
-const INVISIBLE = /^ +| +$| {2,}|[^\S ]|[\p{Cc}\u200b\u2060]/gu;
+const INVISIBLE = /^ +| +$| {2,}|[^\S ]|[\p{Cc}\p{Bidi_Control}\u200b\u2060]/gu;
 
 const mark = character => character === ' ' ? '␣' : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
 /** Like name(), and shows the blanks that would make two names look alike. */
 export const exact = text => name(text.replace(INVISIBLE, found => [...found].map(mark).join('')));
+
+export const small = (...text) => element('small', '', ...text);
+
+export const paragraph = (...text) => element('p', '', ...text);
+
+export function badge(text, tone) {
+  const created = element('span', 'badge', text);
+  created.dataset.tone = tone;
+  return created;
+}
 
 /** Links to one of the console's lists. */
 export const link = (list, target, text) =>

@@ -24,5 +24,7 @@ export const limitGauge = ({used, limit, budget, limitingVoter, store}) => gauge
       : `The heap of voter ${limitingVoter} keeps the limit below the budget of ${memory(budget)}.`,
     store > 0 ? `The key-value store takes another ${memory(store)} of the heap.` : '');
 
+export const recordsGauge = (used, limit) => gauge(['The records use'], used, limit);
+
 export const quotaGauge = ({namespace, used, quota}) =>
   gauge(namespace ? ['Quota of ', name(namespace), ':'] : ['Quota of names without a namespace:'], used, quota);

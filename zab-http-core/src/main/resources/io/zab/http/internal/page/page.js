@@ -12,6 +12,7 @@ import {authorization, showSignIn} from './token.js';
 import {showZookeeper} from './zookeeper.js';
 
 const POLL_MILLIS = 250;
+const ONLY_DATA_POLL_MILLIS = 2000;
 const POLL_TIMEOUT_MILLIS = 4000;
 const ACTION_TIMEOUT_MILLIS = 30000;
 const ERROR_MILLIS = 10000;
@@ -24,6 +25,8 @@ const answered = [];
 // The last state and members that the server has sent, and whether it answered the last poll.
 let last = null;
 let reachable = false;
+// Whether the token has only rights for records, so that it may not read the state.
+let onlyData = false;
 let errorTimer;
 
 function showSummary({tone, title, detail}) {
@@ -77,8 +80,18 @@ function showUnreachable(error) {
   }
 }
 
+function showOnlyData() {
+  last = null;
+  onlyData = true;
+  main.hidden = true;
+  showSignIn(null);
+  showSummary({tone: 'GOOD', title: 'Signed in', detail: 'The other tabs need the right read.'});
+  showConsole(true, '', true);
+}
+
 function showRefused(status, error) {
   last = null;
+  onlyData = false;
   main.hidden = true;
   closeDialogs();
   showConsole(false);
@@ -138,8 +151,16 @@ async function poll() {
         await Promise.all([load('live/state'), load('live/members')]);
       noteOutage(outageOf(status, state), began);
       if (status === 401 || status === 403) {
+        const records = status === 403 && !error ? await load('records') : null;
         // The refusal of an earlier token says nothing about one that was entered meanwhile.
-        if (sent === authorization().Authorization) {
+        if (sent !== authorization().Authorization) {
+          return;
+        }
+        if (records?.body) {
+          showOnlyData();
+        } else if (records?.status === 0 || records?.status >= 500) {
+          showUnreachable(records.error);
+        } else {
           showRefused(status, error);
         }
       } else if (state === null || members === null) {
@@ -147,6 +168,7 @@ async function poll() {
       } else {
         last = {state, members};
         reachable = true;
+        onlyData = false;
         setNodeTime(state.now);
         show();
         answered.splice(0, covered).forEach(resolve => resolve());
@@ -156,9 +178,9 @@ async function poll() {
       }
     }
   } finally {
-    setTimeout(poll, POLL_MILLIS);
+    setTimeout(poll, onlyData ? ONLY_DATA_POLL_MILLIS : POLL_MILLIS);
   }
 }
 
-addEventListener('hashchange', () => last !== null && show());
+addEventListener('hashchange', () => onlyData ? showConsole(true, '', true) : last !== null && show());
 poll();

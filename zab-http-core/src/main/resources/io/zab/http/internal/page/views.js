@@ -1,7 +1,7 @@
 // The console's lists: their columns, and the actions on each row.
 import {showDialog} from './dialog.js';
-import {byId, copies, count, duration, element, exact, link, name, plural} from './dom.js';
-import {limitGauge, memory, quotaGauge} from './memory.js';
+import {badge, byId, copies, count, duration, element, exact, link, name, paragraph, plural, small} from './dom.js';
+import {limitGauge, memory, quotaGauge, recordsGauge} from './memory.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
 const PROGRESS_MILLIS = 1000;
@@ -9,9 +9,7 @@ const PROGRESS_MILLIS = 1000;
 const ZERO = '\\x00'.repeat(4);
 const KINDS = ['counters', 'settings', 'messages', 'offer-keys', 'latches', 'work-items'];
 
-const small = (...text) => element('small', '', ...text);
 const words = constant => constant.toLowerCase().replaceAll('_', ' ');
-const paragraph = (...text) => element('p', '', ...text);
 const preview = row => element('code', '', name(row.value), row.truncated ? '…' : '');
 const application = row => row.application ? small(name(row.application)) : '';
 const size = row => small(memory(row.bytes), row.binary ? ', binary' : '');
@@ -36,12 +34,6 @@ const instance = row => [name(row.application || `node ${row.node}`), ...row.hos
 
 const rejections = row => row.rejections.length === 0 ? [] : [badge('rejected', 'BAD'),
   ...row.rejections.map(each => small(...instance(each), ' keeps its last good value or its default: ', name(each.error)))];
-
-function badge(text, tone) {
-  const created = element('span', 'badge', text);
-  created.dataset.tone = tone;
-  return created;
-}
 
 function jobState(job) {
   const paused = job.paused ? badge('paused', 'WARNING') : '';
@@ -197,7 +189,7 @@ export function createViews({read, send, control}) {
     },
     usage: {
       title: 'Memory ', filter: 'kind or name', id: row => `${row.kind} ${row.name}`,
-      gauges: budget => [limitGauge(budget)],
+      gauges: budget => [limitGauge(budget), ...budget.recordLimit ? [recordsGauge(budget.records, budget.recordLimit)] : []],
       headings: ['Name', 'Kind', 'Entries', 'Size'],
       cells: row => [element('b', '', exact(row.name), row.prefix ? '*' : ''), row.kind, count(row.count), memory(row.bytes)],
       actions: row => [

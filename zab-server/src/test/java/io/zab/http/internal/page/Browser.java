@@ -279,6 +279,23 @@ public final class Browser implements AutoCloseable {
         Files.write(SCREENSHOTS.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
     }
 
+    /** Saves screenshots, and checks that nothing needs sideways scrolling on a phone or a small laptop. */
+    public void checkLayout(String name) throws IOException {
+        screenshot(name);
+        int height = ((Number) run("return innerHeight")).intValue();
+        for (int width : List.of(390, 880)) {
+            resize(width, 844);
+            screenshot(name + "-" + width);
+            assertThat((List<?>) run("""
+                    const edge = document.documentElement.clientWidth;
+                    return [...document.querySelectorAll('#tabs a, :is(#console, dialog) :is(td, button, a, input, textarea, pre), .panel')]
+                        .filter(each => each.getBoundingClientRect().right > edge).map(each => each.innerText)"""))
+                    .as("hidden in %s at %d px", name, width)
+                    .isEmpty();
+        }
+        resize(1100, height);
+    }
+
     @Override
     public void close() {
         driver.quit();

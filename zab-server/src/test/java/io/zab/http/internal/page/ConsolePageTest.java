@@ -146,23 +146,6 @@ class ConsolePageTest {
         }
     }
 
-    /** Saves screenshots, and checks that nothing needs sideways scrolling on a phone or a small laptop. */
-    private void checkLayout(String name) throws IOException {
-        browser.screenshot(name);
-        int height = ((Number) browser.run("return innerHeight")).intValue();
-        for (int width : List.of(390, 880)) {
-            browser.resize(width, 844);
-            browser.screenshot(name + "-" + width);
-            assertThat((List<?>) browser.run("""
-                    const edge = document.documentElement.clientWidth;
-                    return [...document.querySelectorAll('#tabs a, #console :is(td, button, a), .panel')]
-                        .filter(each => each.getBoundingClientRect().right > edge).map(each => each.innerText)"""))
-                    .as("hidden in %s at %d px", name, width)
-                    .isEmpty();
-        }
-        browser.resize(1100, height);
-    }
-
     private void signIn(String token) {
         browser.signIn(token);
         browser.await("#sign-in", List::isEmpty);
@@ -192,7 +175,7 @@ class ConsolePageTest {
         press(2, "trigger");
         press(3, "trigger");
         browser.awaitText("#console", "paused", "succeeded", "running", "every 30 days");
-        checkLayout("console-jobs");
+        browser.checkLayout("console-jobs");
         press(3, "end");
         confirm();
         browser.awaitText("#console tr", "reindex", "interrupted");
@@ -208,7 +191,7 @@ class ConsolePageTest {
         browser.click("a[href^='#dead']");
         browser.awaitText("#console", name, "50 of 10,000", MARKUP, "\\x01binary");
         assertThat(browser.texts("#console img")).isEmpty();
-        checkLayout("console-dead-letters");
+        browser.checkLayout("console-dead-letters");
         press(3, "view");
         browser.awaitText("dialog pre", "xEND");
         browser.click("dialog .cancel");
@@ -250,14 +233,14 @@ class ConsolePageTest {
         hooks.offer("order 1042 shipped").get();
         browser.click("a[href='#queues?']");
         browser.awaitText("#console tr", "shop:webhooks", "full", "Retries");
-        checkLayout("console-queue-full");
+        browser.checkLayout("console-queue-full");
         browser.click("a[href='#consumers?shop%3Awebhooks']");
         browser.awaitText("#console tr", LocalProcess.host(), "connected");
-        checkLayout("console-consumers");
+        browser.checkLayout("console-consumers");
         browser.click("a[href='#queues?']");
         browser.click("a[href^='#retries']");
         browser.awaitText("#console tr", "1 attempt", "retry in", "partner answered 503 " + MARKUP);
-        checkLayout("console-retries");
+        browser.checkLayout("console-retries");
         press(1, "retry");
         browser.awaitText("#console tr", "2 attempts", "retry in");
     }
@@ -272,7 +255,7 @@ class ConsolePageTest {
         browser.awaitText("#console tr", "token " + newer.token());
         browser.click("dialog .confirm");
         browser.awaitText("dialog", "already ended");
-        checkLayout("console-locks");
+        browser.checkLayout("console-locks");
         assertThat(newer.isValid()).isTrue();
         browser.click("dialog .cancel");
         press(1, "release");
@@ -292,7 +275,7 @@ class ConsolePageTest {
         browser.awaitText("dialog", "Not done: change setting shop/mode", "has changed");
         assertThat(browser.run("return document.querySelector('textarea').value"))
                 .isEqualTo("first typed");
-        checkLayout("console-settings");
+        browser.checkLayout("console-settings");
         browser.click("dialog .cancel");
         press(1, "set");
         browser.click("textarea");
@@ -304,7 +287,7 @@ class ConsolePageTest {
         browser.awaitText("dialog pre", "first");
         confirm();
         browser.awaitText("#console tr", "current", "first");
-        checkLayout("console-history");
+        browser.checkLayout("console-history");
     }
 
     private void findBacklog() throws Exception {
@@ -315,17 +298,17 @@ class ConsolePageTest {
         zab.lock(MARKUP).acquireBlocking();
         browser.click("a[href='#instances?']");
         browser.awaitText("#console tr", LocalProcess.host(), LocalProcess.VERSION, "connected", "lock " + MARKUP);
-        checkLayout("console-instances");
+        browser.checkLayout("console-instances");
         browser.click("a[href='#queues?']");
         browser.awaitText("#console tr", "orders", "ago");
-        checkLayout("console-queues");
+        browser.checkLayout("console-queues");
         browser.click("a[href='#dead?shop%3Amails']");
         browser.awaitText("#console tr", "NullPointerException", "ConsolePageTest.java", "ago");
-        checkLayout("console-frames");
+        browser.checkLayout("console-frames");
         browser.click("a[href='#queues?']");
         browser.click("a[href^='#messages']");
         browser.awaitText("#console tr", "ready", "order", "ago");
-        checkLayout("console-messages");
+        browser.checkLayout("console-messages");
     }
 
     private void purgeCounters() throws Exception {
@@ -336,13 +319,13 @@ class ConsolePageTest {
         browser.click("a[href='#usage?']");
         browser.awaitText("#console tr", "shop:visits/*", "counters", "300");
         browser.awaitText(".gauge", "MiB of 256.0 MiB", "The limit is the budget");
-        checkLayout("console-memory");
+        browser.checkLayout("console-memory");
         browser.click("#console-tools button");
         browser.click("dialog input");
         browser.press("shop:visits/2");
         browser.click("dialog .confirm");
         browser.awaitText("dialog", "deletes 111", "shop:visits/200");
-        checkLayout("console-purge");
+        browser.checkLayout("console-purge");
         confirm();
         press(1, "purge");
         browser.awaitText("dialog", "deletes 9,997");
@@ -356,7 +339,7 @@ class ConsolePageTest {
                 "fetch('console/quota?name=shop', {method: 'POST', body: '64KB', headers: arguments[0]})",
                 Map.of("Authorization", "Bearer " + TOKEN));
         browser.awaitText(".gauge", "Quota of shop", "KiB of 64.0 KiB");
-        checkLayout("console-quotas");
+        browser.checkLayout("console-quotas");
     }
 
     private void mistypeSetting() throws Exception {
@@ -369,11 +352,11 @@ class ConsolePageTest {
         confirm();
         browser.awaitText("#console-result", "was a whole number");
         browser.awaitText("#console tr", "1,000", "rejected", LocalProcess.host());
-        checkLayout("console-rejected");
+        browser.checkLayout("console-rejected");
         browser.resize(1100, 800);
         browser.click("a[href='#cluster']");
         browser.awaitText("#latency-hint", "fsync");
         assertThat(browser.texts("main").get(0)).contains("Work items").doesNotContain("shop/orders", "shop/cleanup");
-        checkLayout("console-latency");
+        browser.checkLayout("console-latency");
     }
 }
