@@ -130,6 +130,26 @@ class ContinuousBackupsTest {
     }
 
     @Test
+    void releaseThatCannotReadTheCopiedLogWritesABackup() throws Exception {
+        var first = Replicated.of(1, "shop", Grown.class);
+        try (Zab zab = start(first)) {
+            awaitCopied(zab);
+            first.execute(shop -> shop.stock().put("tea", "green")).get();
+        }
+        // The operator declares the changed release correct. The map is empty, and no snapshot has its layout.
+        Files.delete(root.resolve("data/layout-1"));
+
+        try (Zab zab = start(Replicated.of(1, "shop", Misreading.class))) {
+            await(() -> files(".backup").size() == 2);
+            awaitCopied(zab);
+        }
+
+        var loaded = Replicated.of(1, "shop", Misreading.class);
+        Backups.load(backups, loaded.mount());
+        assertThat(loaded.readLocal().get().stock()).containsOnlyKeys("tea");
+    }
+
+    @Test
     void deletedDataLeavesTheFolderWithItsLastBackup() throws Exception {
         var shop = Replicated.of(1, "shop", Shop.class);
         try (Zab zab = start(shop)) {

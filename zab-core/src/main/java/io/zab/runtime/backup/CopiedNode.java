@@ -23,6 +23,11 @@ public record CopiedNode(LogThread log, MountLayouts mountLayouts, Store store, 
     }
 
     @Override
+    public boolean reads(byte[] layouts) throws IOException {
+        return mountLayouts.extendsAll(layouts);
+    }
+
+    @Override
     public boolean isDiskTight() {
         return OnlineBackups.isTight(store, reserveBytes);
     }

@@ -22,6 +22,10 @@ final class BackupNeed {
      */
     private record Demand(Position position, @Nullable String reason, long sinceNanos) {}
 
+    interface Release {
+        boolean reads(byte[] layouts) throws IOException;
+    }
+
     private final AtomicReference<@Nullable Demand> demand = new AtomicReference<>();
 
     private final AtomicBoolean news = new AtomicBoolean();
@@ -64,7 +68,7 @@ final class BackupNeed {
 
     /** Returns why a backup is due, or null. After a start or a failure of the copy, it reads the newest backup and its log. */
     @Nullable
-    String check(LogWriter.Target target, AppliedLog applied, long copiedBytes) throws IOException {
+    String check(LogWriter.Target target, AppliedLog applied, long copiedBytes, Release release) throws IOException {
         Demand open = demand.get();
         if (open != null) {
             if (open.reason() != null) {
@@ -76,6 +80,11 @@ final class BackupNeed {
                     || period.end().zxid().isBefore(open.position().zxid())
                     || !applied.contains(period.end().place())) {
                 return "no backup leads to the log after " + open.position().zxid();
+            }
+            for (byte[] layouts : period.readLayouts()) {
+                if (!release.reads(layouts)) {
+                    return "this release has changed or removed commands that the log may hold";
+                }
             }
             demand.compareAndSet(open, null);
             limitLog(Files.size(period.backup()), copiedBytes - period.logBytes());

@@ -45,6 +45,9 @@ public final class LogCopy implements ApplyThread.History {
         /** Returns the encoded layouts of the active versions. */
         byte[] layouts() throws IOException;
 
+        /** Returns whether this release certainly reads all commands of these earlier {@link #layouts}. */
+        boolean reads(byte[] layouts) throws IOException;
+
         /** Returns the free space that a full backup leaves on its disk. */
         long reserveBytes();
 
@@ -158,7 +161,7 @@ public final class LogCopy implements ApplyThread.History {
 
     /** Returns why the log needs a full backup now, or null. It may read the folder. */
     public @Nullable String whyBackupIsDue() throws IOException {
-        return need.check(running().target(), applied, copiedBytes);
+        return need.check(running().target(), applied, copiedBytes, node::reads);
     }
 
     /** Reports a new full backup, after the outdated ones have been deleted. */

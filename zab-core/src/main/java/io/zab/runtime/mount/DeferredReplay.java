@@ -6,7 +6,6 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.message.Place;
 import io.zab.protocol.control.MountVersion;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -77,7 +76,7 @@ public final class DeferredReplay {
     public static void writeLayouts(DataOutputStream out, List<byte[]> encoded) throws IOException {
         SequencedSet<StoredLayouts.Entry> all = new LinkedHashSet<>();
         for (byte[] each : encoded) {
-            StoredLayouts.read(new DataInputStream(new ByteArrayInputStream(each)))
+            StoredLayouts.decode(each)
                     .entries()
                     .forEach(all::addLast);
         }

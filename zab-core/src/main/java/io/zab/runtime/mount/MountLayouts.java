@@ -1,5 +1,6 @@
 package io.zab.runtime.mount;
 
+import java.util.Set;
 import io.zab.codec.CodecLayout;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -75,6 +76,19 @@ public final class MountLayouts {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         new StoredLayouts(entries).write(new DataOutputStream(bytes));
         return bytes.toByteArray();
+    }
+
+    /** Returns whether this release has only added to an earlier result of {@link #encodeActive}, and so reads all its commands. */
+    public boolean extendsAll(byte[] encoded) throws IOException {
+        for (StoredLayouts.Entry earlier : StoredLayouts.decode(encoded).entries()) {
+            LayoutFile now = known.get(earlier.mount());
+            if (now != null
+                    && !(now.layout().misreadingsOf(earlier.layout()).isEmpty()
+                            && Set.copyOf(StoredLayouts.contentOf(now.layout())).containsAll(StoredLayouts.contentOf(earlier.layout())))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns whether the mount's codec has a layout. */

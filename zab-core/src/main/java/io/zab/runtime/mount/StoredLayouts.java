@@ -2,6 +2,7 @@ package io.zab.runtime.mount;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import io.zab.Codec;
 import io.zab.codec.CodecLayout;
 import java.io.DataInputStream;
@@ -45,6 +46,10 @@ record StoredLayouts(List<Entry> entries) {
             out.writeInt(text.length);
             out.write(text);
         }
+    }
+
+    static StoredLayouts decode(byte[] encoded) throws IOException {
+        return read(new DataInputStream(new ByteArrayInputStream(encoded)));
     }
 
     /** Reads what {@link #write} wrote at the end of a stream. */
@@ -104,7 +109,7 @@ record StoredLayouts(List<Entry> entries) {
     }
 
     /** Omits the first line, which has the record's name. */
-    private static List<String> contentOf(CodecLayout layout) {
+    static List<String> contentOf(CodecLayout layout) {
         return layout.toString().lines().skip(1).toList();
     }
 

@@ -288,11 +288,11 @@ class CopiedLogTest {
         BackupNeed need = new BackupNeed();
 
         need.onBackup(Zxid.of(1, 3), 100, 0);
-        assertThat(need.check(node.target, node.applied, 60 << 20)).isNull();
-        assertThat(need.check(node.target, node.applied, 70 << 20)).contains("replay");
+        assertThat(need.check(node.target, node.applied, 60 << 20, _ -> true)).isNull();
+        assertThat(need.check(node.target, node.applied, 70 << 20, _ -> true)).contains("replay");
         need.onBackup(Zxid.of(1, 3), 100 << 20, 70 << 20);
-        assertThat(need.check(node.target, node.applied, 460 << 20)).isNull();
-        assertThat(need.check(node.target, node.applied, 480 << 20)).contains("replay");
+        assertThat(need.check(node.target, node.applied, 460 << 20, _ -> true)).isNull();
+        assertThat(need.check(node.target, node.applied, 480 << 20, _ -> true)).contains("replay");
     }
 
     @Test
@@ -343,7 +343,7 @@ class CopiedLogTest {
         }
 
         String reason() throws IOException {
-            return need.check(node.target, node.applied, 0);
+            return need.check(node.target, node.applied, 0, _ -> true);
         }
     }
 }

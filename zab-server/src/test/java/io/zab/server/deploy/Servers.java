@@ -55,6 +55,7 @@ final class Servers {
             settings.put("ZAB_TIMEOUTS_LEADER", "9s");
             settings.put("ZAB_DATA_DIR", id + "/data");
             settings.put("ZAB_BACKUP_DIR", id + "/backups");
+            settings.put("ZAB_BACKUP_CONTINUOUS", "true");
             settings.put("ZAB_HTTP_ADDRESS", address(2 + id));
             settings.put("ZAB_CLIENT_ADDRESS", address(5 + id));
             settings.put("ZAB_CLIENT_PLAINTEXT", "true");

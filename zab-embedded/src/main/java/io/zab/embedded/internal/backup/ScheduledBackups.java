@@ -106,6 +106,9 @@ public final class ScheduledBackups implements AutoCloseable {
                             || node.status().role() == Role.STOPPED) {
                         return;
                     }
+                    if (logCopy != null && e instanceof TimeoutException) {
+                        continue; // The copy must begin as soon as the node is ready, which a pause would miss.
+                    }
                     Duration pause = Duration.ofSeconds(
                             Math.min(retrySeconds, plan.interval().toSeconds()));
                     retrySeconds = Math.min(2 * retrySeconds, RETRY_SECONDS_MAX);
