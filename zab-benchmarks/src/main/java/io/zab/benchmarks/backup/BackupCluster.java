@@ -33,12 +33,18 @@ final class BackupCluster implements AutoCloseable {
             for (int id = 1; id <= 3; id++) {
                 Properties settings = new Properties();
                 settings.putAll(Map.of(
-                        "zab.id", id,
-                        "zab.peers", peers,
-                        "zab.tls.enabled", false,
-                        "zab.data-dir", root.resolve("data-" + id),
-                        "zab.backup.dir", backupsIn(root),
-                        "zab.backup.continuous", continuous));
+                        "zab.id",
+                        id,
+                        "zab.peers",
+                        peers,
+                        "zab.tls.enabled",
+                        false,
+                        "zab.data-dir",
+                        root.resolve("data-" + id),
+                        "zab.backup.dir",
+                        backupsIn(root),
+                        "zab.backup.continuous",
+                        continuous));
                 Replicated<Entries> record = newRecord();
                 records.add(record);
                 nodes.add(Zab.start(settings, node -> node.mount(record.mount())));

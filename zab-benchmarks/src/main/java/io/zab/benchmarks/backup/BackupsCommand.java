@@ -28,7 +28,9 @@ import picocli.CommandLine.Option;
         showDefaultValues = true,
         sortOptions = false)
 public final class BackupsCommand extends Subcommand {
-    @Option(names = "--seconds", description = "Measured seconds of writes per repetition, after as many for the warm-up.")
+    @Option(
+            names = "--seconds",
+            description = "Measured seconds of writes per repetition, after as many for the warm-up.")
     private double seconds = 5;
 
     @Option(names = "--repetitions", description = "Measurements of the writes, with and without the copy.")
@@ -56,7 +58,8 @@ public final class BackupsCommand extends Subcommand {
         Runner runner = new Runner(commandLine.getErr());
         MarkdownTable writes = measureWrites(data, measured, runner);
         MarkdownTable reads = new MarkdownTable(
-                1, "Log, MB | Written in, s | Loaded in, s | Written / loaded | Checked in, s | Old heap while loading, MB");
+                1,
+                "Log, MB | Written in, s | Loaded in, s | Written / loaded | Checked in, s | Old heap while loading, MB");
         for (int size : megabytes) {
             runner.log(size + " MB", "is written and read");
             reads.add(data.inSubdirectory(root -> measureRead(root, size)));

@@ -49,8 +49,15 @@ public final class FolderBackup implements Backup {
 
     /** @throws ZabException if a moment is asked of a source that holds only one */
     public static void requireFolder(Path source, Moment moment) {
-        if (!(moment instanceof Moment.End) && !isFolder(source)) {
-            throw new ZabException("Cannot read " + source + " up to " + moment + ", because it "
+        if (!(moment instanceof Moment.End)) {
+            requireFolder(source, "the state at " + moment);
+        }
+    }
+
+    /** @param wanted what the user asked for, to name in the refusal */
+    public static void requireFolder(Path source, String wanted) {
+        if (!isFolder(source)) {
+            throw new ZabException("Cannot read " + wanted + " from " + source + ", because it "
                     + (Files.exists(source) ? "is no folder of backups" : "does not exist")
                     + ". Give the cluster's folder in the backup directory");
         }

@@ -91,7 +91,10 @@ final class FolderListing {
                     unreadable.put(entry, String.valueOf(e.getMessage()));
                 }
             }
-        } else if (depth > 0 && !entry.endsWith("lost+found") && Files.isDirectory(entry) && !BackupFile.isDataDirectory(entry)) {
+        } else if (depth > 0
+                && !entry.endsWith("lost+found")
+                && Files.isDirectory(entry)
+                && !BackupFile.isDataDirectory(entry)) {
             // A data directory may keep the state that a repair has replaced.
             addFolder(entry, depth - 1);
         }

@@ -76,9 +76,7 @@ public final class DeferredReplay {
     public static void writeLayouts(DataOutputStream out, List<byte[]> encoded) throws IOException {
         SequencedSet<StoredLayouts.Entry> all = new LinkedHashSet<>();
         for (byte[] each : encoded) {
-            StoredLayouts.decode(each)
-                    .entries()
-                    .forEach(all::addLast);
+            StoredLayouts.decode(each).entries().forEach(all::addLast);
         }
         new StoredLayouts(List.copyOf(all)).write(out);
     }

@@ -1,6 +1,5 @@
 package io.zab.runtime.mount;
 
-import java.util.Set;
 import io.zab.codec.CodecLayout;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
@@ -84,7 +84,8 @@ public final class MountLayouts {
             LayoutFile now = known.get(earlier.mount());
             if (now != null
                     && !(now.layout().misreadingsOf(earlier.layout()).isEmpty()
-                            && Set.copyOf(StoredLayouts.contentOf(now.layout())).containsAll(StoredLayouts.contentOf(earlier.layout())))) {
+                            && Set.copyOf(StoredLayouts.contentOf(now.layout()))
+                                    .containsAll(StoredLayouts.contentOf(earlier.layout())))) {
                 return false;
             }
         }

@@ -2,9 +2,9 @@ package io.zab.runtime.mount;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import io.zab.Codec;
 import io.zab.codec.CodecLayout;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.zab.runtime.record;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import io.zab.Codec;
 import io.zab.Transaction;
 import io.zab.ZabException;
@@ -72,15 +74,29 @@ public record BackedUpRecord(int id, String name, CodecLayout layout) {
         return MapLayout.of(layout);
     }
 
+    /** Receives each state of the record. */
+    public interface Follower {
+        /** @param command the one that has led to the state, whether or not it has won; null for the state before the first */
+        void onState(RecordImage state, @Nullable Transaction command) throws IOException;
+    }
+
     /** Loads the whole record into the heap. */
     public RecordImage load(Backup backup) throws IOException {
+        return replay(backup, (_, _) -> {});
+    }
+
+    /** Like {@link #load}, but also shows the states on the way. */
+    public RecordImage replay(Backup backup, Follower follower) throws IOException {
         RecordMachine machine = new RecordMachine(layout, () -> {});
         PatchCodec codec = new PatchCodec(layout);
+        List<MapLayout> maps = maps();
+        Supplier<RecordImage> image = () -> new RecordImage(maps, machine.state(), (_, key) -> key);
         visit(backup, new SnapshotParts.Visitor() {
             @Override
             public void onState(MountVersion mount, DataInputStream state) throws IOException {
                 if (mount.id() == id) {
                     machine.restore(state, mount.version());
+                    follower.onState(image.get(), null);
                 }
             }
 
@@ -88,10 +104,11 @@ public record BackedUpRecord(int id, String name, CodecLayout layout) {
             public void onCommand(int mount, Transaction command) throws IOException {
                 if (mount == id) {
                     var _ = machine.apply(codec.decodePayload(command.payload().duplicate()), command);
+                    follower.onState(image.get(), command);
                 }
             }
         });
-        return new RecordImage(maps(), machine.state(), (_, key) -> key);
+        return image.get();
     }
 
     private static void visit(Backup backup, SnapshotParts.Visitor visitor) throws IOException {

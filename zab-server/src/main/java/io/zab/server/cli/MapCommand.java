@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The {@code map} command and its subcommands. */
-@CommandLine.Command(name = "map", description = "Read, correct, export and import the entries of a record, as JSON.")
+@CommandLine.Command(name = "map", description = "Read, correct, export and import the entries of a record, as JSON, and list their changes.")
 final class MapCommand extends CommandGroup {
     private MapCommand() {}
 
@@ -32,7 +32,8 @@ final class MapCommand extends CommandGroup {
                 .addSubcommand(new Put(terminal))
                 .addSubcommand(new Delete(terminal))
                 .addSubcommand(new MapExport(terminal))
-                .addSubcommand(new MapImport(terminal));
+                .addSubcommand(new MapImport(terminal))
+                .addSubcommand(new MapHistory(terminal));
     }
 
     /** Fails the command unless the status is 200. The error may quote a key or value. */
@@ -79,7 +80,7 @@ final class MapCommand extends CommandGroup {
         }
     }
 
-    private abstract static class OnKey extends RecipeCommand {
+    abstract static class OnKey extends RecipeCommand {
         @CommandLine.Parameters(index = "0", paramLabel = "RECORD.MAP", description = "A name from zab map list.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         String name;

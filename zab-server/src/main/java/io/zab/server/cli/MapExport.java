@@ -1,5 +1,8 @@
 package io.zab.server.cli;
 
+import io.zab.runtime.continuous.Moment;
+import io.zab.runtime.backup.FolderBackup;
+import io.zab.runtime.backup.BackupSource;
 import io.zab.codec.MapLayout;
 import io.zab.http.internal.http.Keys;
 import io.zab.http.internal.json.JsonReader;
@@ -13,7 +16,6 @@ import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.storage.Backup;
-import io.zab.storage.BackupFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,7 +25,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -46,9 +47,12 @@ final class MapExport extends RecipeCommand {
 
     @CommandLine.Option(
             names = "--from",
-            paramLabel = "BACKUP",
-            description = "Read this backup instead of a node. The record must fit this command's heap.")
+            paramLabel = "PATH",
+            description = "Read this backup, or this cluster's folder of backups, instead of a node. The record must fit this command's heap.")
     private @Nullable Path from;
+
+    @CommandLine.Mixin
+    private final MomentOption at = new MomentOption();
 
     MapExport(Terminal terminal) {
         super(terminal);
@@ -56,11 +60,19 @@ final class MapExport extends RecipeCommand {
 
     @Override
     protected int run() throws IOException, InterruptedException {
+        Moment moment = at.moment(this);
         if (from == null) {
+            if (!(moment instanceof Moment.End)) {
+                throw misused("A node has only the present state. With --at, give --from the cluster's folder of backups");
+            }
             exportFromNode();
         } else {
-            try (BackupFile backup = BackupFile.open(nonEmpty("--from", from))) {
-                exportFrom(backup);
+            try (BackupSource source = BackupSource.open(nonEmpty("--from", from), moment)) {
+                source.notes().forEach(note -> terminal.err().println(Terminal.escapeControls(note) + "."));
+                if (FolderBackup.isFolder(from)) {
+                    terminal.err().println("The export has the state up to " + source.end() + ".");
+                }
+                exportFrom(source.backup());
             }
         }
         return ExitStatus.DONE;
@@ -92,14 +104,12 @@ final class MapExport extends RecipeCommand {
     }
 
     private void exportFrom(Backup backup) throws IOException {
-        Map<String, BackedUpRecord> records = new LinkedHashMap<>();
-        Map<String, List<String>> known = new LinkedHashMap<>();
-        for (BackedUpRecord record : BackedUpRecord.allIn(backup)) {
-            records.put(record.name(), record);
-            known.put(record.name(), record.maps().stream().map(MapLayout::name).toList());
-        }
-        MapName selected = name.resolve(this, known);
-        BackedUpRecord record = Objects.requireNonNull(records.get(selected.record()));
+        List<BackedUpRecord> records = BackedUpRecord.allIn(backup);
+        MapName selected = name.resolve(this, namesIn(records));
+        BackedUpRecord record = records.stream()
+                .filter(each -> each.name().equals(selected.record()))
+                .findFirst()
+                .orElseThrow();
         List<MapLayout> maps = record.maps().stream()
                 .filter(map -> selected.map() == null || map.name().equals(selected.map()))
                 .toList();
@@ -111,12 +121,25 @@ final class MapExport extends RecipeCommand {
         } catch (InvalidEntryException e) {
             throw misused(Terminal.escapeControls(e.getMessage()));
         } catch (OutOfMemoryError _) {
-            long heapMib = Runtime.getRuntime().maxMemory() >> 20;
-            throw new CommandFailed(
-                    ExitStatus.FAILED,
-                    "The record " + record.name() + " does not fit this command's heap of " + heapMib
-                            + " MiB. Give it as much as a node has, as in ZAB_JAVA_OPTS=-Xmx" + 4 * heapMib + "m");
+            throw tooLarge(record);
         }
+    }
+
+    /** Returns the names of each record's maps. */
+    static Map<String, List<String>> namesIn(List<BackedUpRecord> records) {
+        Map<String, List<String>> known = new LinkedHashMap<>();
+        for (BackedUpRecord record : records) {
+            known.put(record.name(), record.maps().stream().map(MapLayout::name).toList());
+        }
+        return known;
+    }
+
+    static CommandFailed tooLarge(BackedUpRecord record) {
+        long heapMib = Runtime.getRuntime().maxMemory() >> 20;
+        return new CommandFailed(
+                ExitStatus.FAILED,
+                "The record " + record.name() + " does not fit this command's heap of " + heapMib
+                        + " MiB. Give it as much as a node has, as in ZAB_JAVA_OPTS=-Xmx" + 4 * heapMib + "m");
     }
 
     private void print(RecordImage image, List<MapLayout> maps, MapLayout.Prefix keys) {

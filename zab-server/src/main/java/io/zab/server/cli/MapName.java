@@ -91,7 +91,7 @@ record MapName(String record, @Nullable String map) {
         return all;
     }
 
-    private static CommandFailed unknown(String name, Map<String, List<String>> known) {
+    static CommandFailed unknown(String name, Map<String, List<String>> known) {
         List<String> names = all(known).stream().map(MapName::toString).toList();
         return new CommandFailed(
                 ExitStatus.FAILED,

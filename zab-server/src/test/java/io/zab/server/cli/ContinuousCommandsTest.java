@@ -3,6 +3,11 @@ package io.zab.server.cli;
 import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
+import java.io.File;
+import java.util.Arrays;
+import java.util.List;
+import io.zab.Since;
 import io.zab.Backups;
 import io.zab.Replicated;
 import io.zab.Zxid;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class ContinuousCommandsTest {
     record Metering(Map<String, Long> quotas) {}
+
+    record Grown(Map<String, Long> quotas, @Since(2) Map<String, String> names) {}
 
     private final Properties settings = new Properties();
     private Path folder;
@@ -103,6 +110,80 @@ class ContinuousCommandsTest {
             await(() -> zab.backupOverdue().isZero());
         }
         assertThat(expect(1, restore(folder.getParent())).err()).contains("2 clusters", folder.toString());
+    }
+
+    @Test
+    void exportShowsAMomentAndNamesIt() throws Exception {
+        CommandRun latest = expect(0, "map", "export", "metering", "--from", folder);
+        CommandRun earlier = expect(0, "map", "export", "metering.quotas", "--from", folder, "--at", good);
+
+        assertThat(latest.out()).isEqualTo("{\"map\":\"quotas\",\"key\":\"t1\",\"value\":0}\n");
+        assertThat(earlier.out()).endsWith("\"value\":20}\n");
+        assertThat(earlier.err()).contains("the state up to " + good + " (2");
+        assertThat(expect(2, "map", "export", "metering", "--at", good).err()).contains("give --from");
+    }
+
+    private List<Map<String, Object>> history(String map, Object... more) throws Exception {
+        Object[] common = {"map", "history", map, "t1", "--from", folder, "--json"};
+        return expect(0, Stream.concat(Stream.of(common), Stream.of(more)).toArray())
+                .out()
+                .lines()
+                .map(JsonReader::parseObject)
+                .toList();
+    }
+
+    @Test
+    void historyHasEachChangeUpToAMoment() throws Exception {
+        assertThat(history("metering.quotas", "--at", beforeMistake))
+                .allSatisfy(line -> assertThat(line).containsEntry("node", 1L).containsKeys("time", "zxid"))
+                .extracting(line -> line.get("value"))
+                .containsExactlyElementsOf(LongStream.rangeClosed(1, 20).boxed().toList());
+        assertThat(history("metering.quotas").getLast()).containsEntry("value", 0L);
+        assertThat(expect(1, "map", "history", "metering.typo", "t1", "--from", folder).err()).contains("quotas");
+        assertThat(expect(1, "map", "history", "metering.quotas", "t1", "--from", largest(".backup")).err())
+                .contains("the cluster's folder");
+    }
+
+    @Test
+    void mapsAndRecordsAddedAfterTheLastBackupHaveAnExportAndAHistory() throws Exception {
+        var grown = Replicated.of(1, "metering", Grown.class);
+        var added = Replicated.of(2, "added", Metering.class);
+        try (Zab zab = Zab.start(settings, node -> node.mount(grown.mount()).mount(added.mount()))) {
+            zab.node().awaitMountsActive(Duration.ofMinutes(1));
+            grown.execute(all -> all.names().put("t1", "Zo\u00eb")).get();
+            grown.execute(all -> all.names().clear()).get();
+            added.execute(all -> all.quotas().put("t1", 7L)).get();
+            await(() -> !Backups.verify(folder).isBefore(zab.node().status().appliedZxid()));
+        }
+
+        assertThat(largest(".backup").getFileName().toString()).startsWith("00000001");
+        assertThat(history("metering.names")).extracting(line -> line.get("value")).containsExactly("Zo\u00eb", null);
+        assertThat(expect(0, "map", "export", "added", "--from", folder).out()).contains("\"value\":7");
+        assertThat(expect(1, "map", "export", "added", "--from", folder, "--at", good).err()).contains("Found no record");
+    }
+
+    @Test
+    void historyNamesAGapAndResumesWithTheValueOfTheNextBackup() throws Exception {
+        Path log = largest(".log");
+        settings.put("zab.backup.interval", "1s");
+        var metering = Replicated.of(1, "metering", Metering.class);
+        try (Zab zab = Zab.start(settings, node -> node.mount(metering.mount()))) {
+            Zxid restarted = zab.node().readBarrier().get();
+            await(() -> !backupsAfter(restarted).isEmpty());
+        }
+        byte[] bytes = Files.readAllBytes(log);
+        Files.write(log, Arrays.copyOf(bytes, bytes.length - 700));
+
+        CommandRun run = expect(0, "map", "history", "metering.quotas", "t1", "--from", folder);
+
+        assertThat(run.out()).contains("\tnode 1\t1\n").endsWith("\tbackup\t0\n").doesNotContain("\t20\n");
+        assertThat(run.err()).contains("The changes between these periods are missing");
+    }
+
+    private List<File> backupsAfter(Zxid zxid) {
+        return Stream.of(folder.resolve("node-1").toFile().listFiles((_, name) -> name.endsWith(".backup")))
+                .filter(file -> !Backups.verify(file.toPath()).isBefore(zxid))
+                .toList();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.zab.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.concurrent.locks.LockSupport;
 import io.zab.Replicated;
 import io.zab.embedded.Zab;
 import io.zab.server.client.NodeClient;
@@ -70,6 +71,10 @@ public final class MeteringService implements AutoCloseable {
         this(directory, Map.of(), null);
     }
 
+    public MeteringService(Path directory, Map<String, ?> own) throws IOException {
+        this(directory, own, null);
+    }
+
     /** @param others the records that replace {@link #metering}, unless it is null */
     MeteringService(Path directory, Map<String, ?> own, List<Replicated<?>> others) throws IOException {
         Files.createDirectories(directory);
@@ -98,6 +103,17 @@ public final class MeteringService implements AutoCloseable {
         zab = Zab.start(
                 settings,
                 node -> (others == null ? List.of(metering) : others).forEach(record -> node.mount(record.mount())));
+    }
+
+    /** Waits until the continuous backups have all writes. */
+    public void awaitCopied() {
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (!zab.backupOverdue().isZero() || !zab.backupLag().isZero()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("The backups lag by " + zab.backupLag());
+            }
+            LockSupport.parkNanos(10_000_000);
+        }
     }
 
     public URI url() {
