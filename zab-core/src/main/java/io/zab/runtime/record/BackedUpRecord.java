@@ -1,7 +1,5 @@
 package io.zab.runtime.record;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
 import io.zab.Codec;
 import io.zab.Transaction;
 import io.zab.ZabException;
@@ -17,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record in a backup, which is read without the application's classes.

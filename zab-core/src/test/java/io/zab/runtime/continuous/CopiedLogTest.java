@@ -159,6 +159,19 @@ class CopiedLogTest {
     }
 
     @Test
+    void batchThatIsMissingFromAFileIsNotSkipped() throws IOException {
+        node.write(2_000, 3_000, 4_000);
+        node.copy();
+        Path file = node.logFiles().getLast();
+        byte[] bytes = Files.readAllBytes(file);
+        int batchBytes = node.ownLog.getFirst().lengthBytes();
+        System.arraycopy(bytes, bytes.length - batchBytes, bytes, bytes.length - 2 * batchBytes, batchBytes);
+        Files.write(file, bytes);
+
+        assertThat(files().furthest().end().zxid()).isEqualTo(Zxid.of(1, 5));
+    }
+
+    @Test
     void missingFileIsAGapUntilAnotherNodeOrALaterBackupCoversIt() throws IOException {
         CopyingNode other = new CopyingNode(root.resolve("elsewhere"), 2);
         node.write(2_000);

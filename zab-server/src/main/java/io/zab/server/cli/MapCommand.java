@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The {@code map} command and its subcommands. */
-@CommandLine.Command(name = "map", description = "Read, correct, export and import the entries of a record, as JSON, and list their changes.")
+@CommandLine.Command(
+        name = "map",
+        description = "Read, correct, export and import the entries of a record, as JSON, and list their changes.")
 final class MapCommand extends CommandGroup {
     private MapCommand() {}
 

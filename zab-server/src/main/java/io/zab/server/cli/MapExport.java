@@ -1,8 +1,5 @@
 package io.zab.server.cli;
 
-import io.zab.runtime.continuous.Moment;
-import io.zab.runtime.backup.FolderBackup;
-import io.zab.runtime.backup.BackupSource;
 import io.zab.codec.MapLayout;
 import io.zab.http.internal.http.Keys;
 import io.zab.http.internal.json.JsonReader;
@@ -10,6 +7,9 @@ import io.zab.http.internal.records.EntryJson;
 import io.zab.http.internal.records.ExportLines;
 import io.zab.http.internal.records.InvalidEntryException;
 import io.zab.http.internal.records.RecordRoutes;
+import io.zab.runtime.backup.BackupSource;
+import io.zab.runtime.backup.FolderBackup;
+import io.zab.runtime.continuous.Moment;
 import io.zab.runtime.record.BackedUpRecord;
 import io.zab.runtime.record.RecordImage;
 import io.zab.server.program.CommandFailed;
@@ -48,7 +48,8 @@ final class MapExport extends RecipeCommand {
     @CommandLine.Option(
             names = "--from",
             paramLabel = "PATH",
-            description = "Read this backup, or this cluster's folder of backups, instead of a node. The record must fit this command's heap.")
+            description =
+                    "Read this backup, or this cluster's folder of backups, instead of a node. The record must fit this command's heap.")
     private @Nullable Path from;
 
     @CommandLine.Mixin
@@ -63,7 +64,8 @@ final class MapExport extends RecipeCommand {
         Moment moment = at.moment(this);
         if (from == null) {
             if (!(moment instanceof Moment.End)) {
-                throw misused("A node has only the present state. With --at, give --from the cluster's folder of backups");
+                throw misused(
+                        "A node has only the present state. With --at, give --from the cluster's folder of backups");
             }
             exportFromNode();
         } else {

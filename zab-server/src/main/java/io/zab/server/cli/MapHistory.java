@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import io.zab.Zxid;
 import io.zab.codec.MapLayout;
 import io.zab.http.internal.json.Json;
 import io.zab.http.internal.records.EntryJson;
@@ -23,15 +24,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import io.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** {@code zab map history}. It applies the copied log, so a command that has lost shows no change. */
 @CommandLine.Command(
         name = "history",
-        description = "List the changes of one entry in a cluster's continuous backups, oldest first: time, zxid, node and"
-                + " value. With --json, each is an object on a line of its own.")
+        description =
+                "List the changes of one entry in a cluster's continuous backups, oldest first: time, zxid, node and"
+                        + " value. With --json, each is an object on a line of its own.")
 final class MapHistory extends MapCommand.OnKey {
     @CommandLine.Option(
             names = "--from",
@@ -116,7 +117,11 @@ final class MapHistory extends MapCommand.OnKey {
                 if (command == null) {
                     printLine(start.time(), start.zxid(), null, text);
                 } else {
-                    printLine(command.leaderTime(), command.zxid(), command.proposer().value(), text);
+                    printLine(
+                            command.leaderTime(),
+                            command.zxid(),
+                            command.proposer().value(),
+                            text);
                 }
             }
         });
@@ -130,7 +135,11 @@ final class MapHistory extends MapCommand.OnKey {
             line = head.substring(0, head.length() - 1) + ",\"value\":" + value + "}";
         } else {
             line = String.join(
-                    "\t", Objects.toString(time, "-"), zxid.toString(), node == null ? "backup" : "node " + node, value);
+                    "\t",
+                    Objects.toString(time, "-"),
+                    zxid.toString(),
+                    node == null ? "backup" : "node " + node,
+                    value);
         }
         terminal.out().writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
         if (terminal.out().checkError()) {

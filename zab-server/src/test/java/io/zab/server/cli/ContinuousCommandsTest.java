@@ -3,25 +3,25 @@ package io.zab.server.cli;
 import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
-import java.io.File;
-import java.util.Arrays;
-import java.util.List;
-import io.zab.Since;
 import io.zab.Backups;
 import io.zab.Replicated;
+import io.zab.Since;
 import io.zab.Zxid;
 import io.zab.embedded.Zab;
 import io.zab.http.internal.json.JsonReader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -139,8 +139,11 @@ class ContinuousCommandsTest {
                 .extracting(line -> line.get("value"))
                 .containsExactlyElementsOf(LongStream.rangeClosed(1, 20).boxed().toList());
         assertThat(history("metering.quotas").getLast()).containsEntry("value", 0L);
-        assertThat(expect(1, "map", "history", "metering.typo", "t1", "--from", folder).err()).contains("quotas");
-        assertThat(expect(1, "map", "history", "metering.quotas", "t1", "--from", largest(".backup")).err())
+        assertThat(expect(1, "map", "history", "metering.typo", "t1", "--from", folder)
+                        .err())
+                .contains("quotas");
+        assertThat(expect(1, "map", "history", "metering.quotas", "t1", "--from", largest(".backup"))
+                        .err())
                 .contains("the cluster's folder");
     }
 
@@ -157,9 +160,13 @@ class ContinuousCommandsTest {
         }
 
         assertThat(largest(".backup").getFileName().toString()).startsWith("00000001");
-        assertThat(history("metering.names")).extracting(line -> line.get("value")).containsExactly("Zo\u00eb", null);
+        assertThat(history("metering.names"))
+                .extracting(line -> line.get("value"))
+                .containsExactly("Zo\u00eb", null);
         assertThat(expect(0, "map", "export", "added", "--from", folder).out()).contains("\"value\":7");
-        assertThat(expect(1, "map", "export", "added", "--from", folder, "--at", good).err()).contains("Found no record");
+        assertThat(expect(1, "map", "export", "added", "--from", folder, "--at", good)
+                        .err())
+                .contains("Found no record");
     }
 
     @Test
@@ -176,7 +183,10 @@ class ContinuousCommandsTest {
 
         CommandRun run = expect(0, "map", "history", "metering.quotas", "t1", "--from", folder);
 
-        assertThat(run.out()).contains("\tnode 1\t1\n").endsWith("\tbackup\t0\n").doesNotContain("\t20\n");
+        assertThat(run.out())
+                .contains("\tnode 1\t1\n")
+                .endsWith("\tbackup\t0\n")
+                .doesNotContain("\t20\n");
         assertThat(run.err()).contains("The changes between these periods are missing");
     }
 

@@ -103,7 +103,13 @@ class EveryCommandTest {
     /** None of these clusters has a record. */
     private void useMaps() throws Exception {
         assertThat(ask(true, "map list").out()).isEmpty();
-        for (String line : List.of("get a.b key", "put a.b key 1", "delete a.b key", "export a", "import a", "history a.b key --from missing")) {
+        for (String line : List.of(
+                "get a.b key",
+                "put a.b key 1",
+                "delete a.b key",
+                "export a",
+                "import a",
+                "history a.b key --from missing")) {
             ask(false, "map " + line);
         }
     }

@@ -2,7 +2,6 @@ package io.zab.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.concurrent.locks.LockSupport;
 import io.zab.Replicated;
 import io.zab.embedded.Zab;
 import io.zab.server.client.NodeClient;
@@ -21,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A service with records and an operator's port. It is standalone unless the settings have peers. */

@@ -44,8 +44,9 @@ class WrongEntriesPageTest {
         Files.write(
                 directory.resolve("lines.jsonl"),
                 IntStream.range(from, to)
-                        .mapToObj(id -> "{\"map\":\"tenants\",\"key\":\"t" + id + "\",\"value\":{\"name\":\"Acme\",\"quota\":"
-                                + quota + ",\"price\":\"10.50\",\"plan\":\"PAID\"}}")
+                        .mapToObj(id ->
+                                "{\"map\":\"tenants\",\"key\":\"t" + id + "\",\"value\":{\"name\":\"Acme\",\"quota\":"
+                                        + quota + ",\"price\":\"10.50\",\"plan\":\"PAID\"}}")
                         .toList());
         run("zab map import metering lines.jsonl");
     }
@@ -70,16 +71,25 @@ class WrongEntriesPageTest {
             List<MatchResult> commands = COMMAND.matcher(section).results().toList();
             assertThat(commands).hasSize(5);
             for (MatchResult command : commands) {
-                String line = command.group(1).replace("main-7f3a", "*").replace("2027-01-10T02:00:00Z", good.toString());
-                String shown = command.group(2).replaceAll("(?m)^2027.*?node \\d", "...").replaceAll(" +", " ");
+                String line =
+                        command.group(1).replace("main-7f3a", "*").replace("2027-01-10T02:00:00Z", good.toString());
+                String shown = command.group(2)
+                        .replaceAll("(?m)^2027.*?node \\d", "...")
+                        .replaceAll(" +", " ");
                 assertThat(run(line).replaceAll("[ \t]+", " "))
                         .as(line)
-                        .matches("(?s)" + Pattern.quote(shown).replace("...", "\\E.*\\Q") + (line.contains("history") ? "The history covers.*" : ""));
+                        .matches("(?s)" + Pattern.quote(shown).replace("...", "\\E.*\\Q")
+                                + (line.contains("history") ? "The history covers.*" : ""));
             }
 
-            List<String> entries = run("zab map export metering.tenants").lines().toList();
-            assertThat(entries).filteredOn(entry -> entry.contains("\"quota\":500,")).hasSize(900);
-            assertThat(entries).filteredOn(entry -> entry.contains("\"quota\":800,")).hasSize(100);
+            List<String> entries =
+                    run("zab map export metering.tenants").lines().toList();
+            assertThat(entries)
+                    .filteredOn(entry -> entry.contains("\"quota\":500,"))
+                    .hasSize(900);
+            assertThat(entries)
+                    .filteredOn(entry -> entry.contains("\"quota\":800,"))
+                    .hasSize(100);
         }
     }
 }
