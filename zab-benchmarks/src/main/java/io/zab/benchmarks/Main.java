@@ -1,6 +1,7 @@
 package io.zab.benchmarks;
 
 import io.zab.benchmarks.clients.ClientsCommand;
+import io.zab.benchmarks.export.ExportCommand;
 import io.zab.benchmarks.heap.EntriesCommand;
 import io.zab.benchmarks.heap.HeapCommand;
 import io.zab.benchmarks.heap.PauseCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             ReplicationCommand.class,
             RecordCommand.class,
+            ExportCommand.class,
             TransactionsCommand.class,
             VolumesCommand.class,
             LinksCommand.class,

@@ -3,6 +3,7 @@ package io.zab.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.Replicated;
 import io.zab.embedded.TestServer;
 import io.zab.http.internal.http.RawClient;
 import io.zab.http.internal.http.RawClient.Reply;
@@ -27,6 +28,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 
@@ -45,6 +47,8 @@ class SpringPortTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     static class Service {}
+
+    record Shop(Map<String, Long> stock) {}
 
     @BeforeEach
     void configure() throws IOException {
@@ -88,6 +92,32 @@ class SpringPortTest {
                     .isEqualTo(200);
         }
         assertPortHasEnded();
+    }
+
+    @Test
+    void recordThatIsABeanCanBeReadAndChanged() throws Exception {
+        Path tokens = Files.writeString(directory.resolve("tokens"), TOKEN + " record=shop:read,record=shop:write");
+        settings.putAll(Map.of(
+                "zab.http.tokens", tokens.toString(),
+                "zab.standalone", "true",
+                "zab.data-dir", directory.resolve("data").toString()));
+        Replicated<Shop> shop = Replicated.of(1, "shop", Shop.class);
+        String bearer = "Authorization: Bearer " + TOKEN;
+        String change = "[{\"map\":\"stock\",\"key\":\"lamp\",\"value\":3}]";
+        try (var _ = new SpringApplicationBuilder(Service.class)
+                        .properties(settings)
+                        .initializers((GenericApplicationContext context) ->
+                                context.registerBean(Replicated.class, () -> shop))
+                        .run();
+                RawClient client = new RawClient(port)) {
+            client.head("POST /records/shop?timeout=50000", bearer, "Content-Length: " + change.length());
+
+            assertThat(client.write(change).read().status()).isEqualTo(200);
+            assertThat(shop.read().get().stock()).containsEntry("lamp", 3L);
+            assertThat(client.ask("GET /records/shop/stock?key=lamp&timeout=50000", bearer)
+                            .body())
+                    .contains("\"value\":3");
+        }
     }
 
     @Test

@@ -46,8 +46,9 @@ public final class ChildJvm implements AutoCloseable {
                 "-XX:-UsePerfData",
                 "-D" + NetworkDelay.PROPERTY + "=" + NetworkDelay.oneWayNanos(),
                 "-Dlog=" + System.getProperty("log", "OFF")));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"))); // An option may replace it.
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass.getName()));
+        command.add(mainClass.getName());
         command.addAll(arguments);
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

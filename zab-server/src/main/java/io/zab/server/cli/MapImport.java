@@ -63,8 +63,7 @@ final class MapImport extends RecipeCommand {
         int chars = 0;
         try {
             for (String text = lines.next(); text != null; text = lines.next()) {
-                // A line that is not one value would shift the others in the request.
-                EntryJson.requireJson(text);
+                requireOneValue(text);
                 if (chars + text.length() > BATCH_CHARS) {
                     store(path, batch);
                     batch.clear();
@@ -78,6 +77,16 @@ final class MapImport extends RecipeCommand {
             throw stoppedAt(lines.number(), ExitStatus.MISUSED, Terminal.escapeControls(e.getMessage()));
         }
         store(path, batch);
+    }
+
+    /** Any other line would shift the later ones in the request. */
+    private static void requireOneValue(String line) {
+        try {
+            EntryJson.requireJson(line);
+        } catch (InvalidEntryException e) {
+            throw new InvalidEntryException(
+                    e.getMessage() + ". Each line needs one whole object, with no array, comma or comment around it");
+        }
     }
 
     private void store(String path, List<Line> batch) throws InterruptedException {

@@ -12,9 +12,9 @@ public final class TokenText {
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\x00\\x1A]");
     private static final Pattern COMMENT = Pattern.compile("^[\\p{IsWhite_Space}\"']*(;|//).*|#.*", Pattern.DOTALL);
 
-    /** The colon of {@code record=NAME:read} is none. Its second half would otherwise be the right to read everything else. */
+    /** A colon within {@code record=NAME:read} is none. What follows it would otherwise be the right to read everything else. */
     private static final Pattern SEPARATORS = Pattern.compile(
-            "(?:[,|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]|(?<!\\b(?i:record)=[\\w.*-]{0,64}):)++");
+            "(?:[,|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]|(?<!\\b(?i:record)=[\\w.*:-]{0,128}):)++");
 
     private TokenText() {}
 

@@ -47,17 +47,17 @@ final class Scalars {
         addText("UUID", Scalars::parseUuid, new UUID(0, 0).toString());
         addText("Duration", Duration::parse, "PT1M30S");
         addText("Period", Period::parse, "P1M");
-        addText("Instant", Instant::parse, "2027-01-31T12:00:00Z");
+        addText("Instant", text -> Instant.parse(withT(text)), "2027-01-31T12:00:00Z");
         addText("LocalDate", LocalDate::parse, "2027-01-31");
         addText("LocalTime", LocalTime::parse, "12:00");
-        addText("LocalDateTime", LocalDateTime::parse, "2027-01-31T12:00");
+        addText("LocalDateTime", text -> LocalDateTime.parse(withT(text)), "2027-01-31T12:00");
         addText("Year", text -> Year.of(Integer.parseInt(text)), "2027");
         addText("YearMonth", YearMonth::parse, "2027-01");
         addText("MonthDay", MonthDay::parse, "--01-31");
         addText("ZoneOffset", ZoneOffset::of, "+01:00");
         addText("ZoneId", ZoneId::of, "Europe/Paris");
         addText("OffsetTime", OffsetTime::parse, "12:00+01:00");
-        addText("OffsetDateTime", OffsetDateTime::parse, "2027-01-31T12:00+01:00");
+        addText("OffsetDateTime", text -> OffsetDateTime.parse(withT(text)), "2027-01-31T12:00+01:00");
         addText("ZonedDateTime", Scalars::parseZoned, "2027-01-31T12:00+01:00[Europe/Paris]");
         FORMS.put("BigDecimal", new Form(text -> new BigDecimal(digits(text)), "10.50", false));
         FORMS.put("BigInteger", new Form(text -> new BigInteger(digits(text)), "10", false));
@@ -138,6 +138,11 @@ final class Scalars {
         return text;
     }
 
+    /** Python and databases put a blank between the date and the time. */
+    private static String withT(String time) {
+        return time.replace(' ', 'T');
+    }
+
     private static Character parseChar(String text) {
         if (text.length() != 1) {
             throw new IllegalArgumentException();
@@ -155,7 +160,7 @@ final class Scalars {
 
     private static Zoned parseZoned(String text) {
         int bracket = text.endsWith("]") ? text.indexOf('[') : -1;
-        OffsetDateTime time = OffsetDateTime.parse(bracket < 0 ? text : text.substring(0, bracket));
+        OffsetDateTime time = OffsetDateTime.parse(withT(bracket < 0 ? text : text.substring(0, bracket)));
         return new Zoned(time, bracket < 0 ? time.getOffset().getId() : text.substring(bracket + 1, text.length() - 1));
     }
 }

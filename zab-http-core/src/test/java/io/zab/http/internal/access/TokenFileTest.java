@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,5 +147,26 @@ class TokenFileTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TokenText.single(A + "\n" + B))
                 .withMessageNotContaining("secret");
+    }
+
+    @Test
+    void rightForARecordGrantsNothingElse() {
+        Tokens tokens = new Tokens(A + ": \"Record=Shop.eu:READ\", record=*:write\n" + B + ":read:write");
+
+        assertThat(tokens.problem()).isNull();
+        assertThat(tokens.rightsOf(A)).isEmpty();
+        assertThat(tokens.find(A).records()).containsOnly("Shop.eu:read", "*:write");
+        assertThat(tokens.rightsOf(B)).containsExactly(Right.READ, Right.WRITE);
+    }
+
+    @Test
+    void mistypedRightForARecordGrantsNothing() {
+        for (String rights :
+                List.of("record=a", "record=a read", "record=a: read", "record=:read", "record=a:read:write")) {
+            Tokens tokens = new Tokens(A + " " + rights);
+
+            assertThat(tokens.problem()).as(rights).contains("record=NAME:read");
+            assertThat(tokens.find(A)).as(rights).isNull();
+        }
     }
 }

@@ -235,6 +235,14 @@ class EntryJsonTest {
     }
 
     @Test
+    void timeMayHaveABlankAndAnOffset() {
+        assertThat(
+                        reformat(
+                                "{\"map\":\"uses\",\"key\":{\"tenant\":\"\",\"at\":\"2027-01-10 03:00:00+01:00\"},\"value\":1}"))
+                .contains("2027-01-10T02:00:00Z");
+    }
+
+    @Test
     void acceptsAnyOrderOfMembersAndFillsInOptionalAndAddedComponents() {
         String typed = """
                 { "value": {"ports": {"sorted": [443, 80, 22]}, "plan": "FREE", "price": 1.50, "quota": -0, "name": ""},
