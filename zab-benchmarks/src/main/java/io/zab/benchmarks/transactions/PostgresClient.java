@@ -59,6 +59,7 @@ final class PostgresClient<S extends Record, T> implements Client<S, T> {
         for (Table table : Table.of(workload.stateType())) {
             if (!isView(table)) {
                 fill(table, table.in(initial));
+                administer("REINDEX TABLE " + nameOf(table)); // Only this gives every page its fill factor.
                 administer("VACUUM (FREEZE, ANALYZE) " + nameOf(table));
             }
         }

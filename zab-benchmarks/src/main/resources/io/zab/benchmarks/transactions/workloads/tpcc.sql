@@ -1,5 +1,6 @@
 -- The tables and transactions of TpccState.java. Its two index maps are indexes here, and views let the check read them.
 -- Each transaction writes its most contended row first, so that it has done little when it must retry.
+-- A read locks a whole page of an index, so sparse pages keep the districts apart, and their old orders from the new ones.
 CREATE TABLE taxes (w int, d int, rate int, PRIMARY KEY (w, d));
 CREATE TABLE sales (w int, d int, cents bigint, PRIMARY KEY (w, d)) WITH (fillfactor = 10);
 CREATE TABLE next_orders (w int, d int, o int, PRIMARY KEY (w, d)) WITH (fillfactor = 10);
@@ -10,10 +11,12 @@ CREATE TABLE customers (
 CREATE INDEX ON customers (w, d, name, c);
 CREATE VIEW by_name AS SELECT w, d, name, c, true AS present FROM customers;
 CREATE TABLE history (id bigint, w int, d int, customer_w int, customer_d int, c int, cents bigint);
-CREATE TABLE orders (w int, d int, o int, c int, millis bigint, carrier int, line_count int, PRIMARY KEY (w, d, o)) WITH (fillfactor = 70);
+CREATE TABLE orders (
+    w int, d int, o int, c int, millis bigint, carrier int, line_count int, PRIMARY KEY (w, d, o) WITH (fillfactor = 10)
+) WITH (fillfactor = 70);
 CREATE INDEX ON orders (w, d, c, o);
 CREATE VIEW by_customer AS SELECT w, d, c, o, true AS present FROM orders;
-CREATE TABLE new_orders (w int, d int, o int, present boolean, PRIMARY KEY (w, d, o));
+CREATE TABLE new_orders (w int, d int, o int, present boolean, PRIMARY KEY (w, d, o) WITH (fillfactor = 10));
 CREATE TABLE lines (
     w int, d int, o int, line int, item int, supplier int, quantity int, cents bigint, delivered_millis bigint, info text,
     PRIMARY KEY (w, d, o, line)
