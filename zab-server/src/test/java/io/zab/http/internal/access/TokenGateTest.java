@@ -66,6 +66,7 @@ class TokenGateTest {
             POST /queues/take /queues/a/ack/b /queues/a/nack/b /queues/a/extend/b /queues/a/dead/1 | write
             POST /queues/a/take /work/a/workers | all
             GET /live/console.js /live/views.js /live/memory.js /live/dialog.js /live/actions.js /live/focus.js | open
+            GET /live/records.js /live/entries.js /live/json.js /live/diff.js | open
             POST /console/retry /console/redrive-all /console/discard-all | write
             GET /console/jobs /console/purge/counters | read
             POST /console/purge/counters | admin
