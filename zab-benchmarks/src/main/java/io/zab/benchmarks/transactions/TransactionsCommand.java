@@ -152,7 +152,7 @@ public final class TransactionsCommand extends Subcommand {
                             "%s",
                             tables.markdown()
                                     + zabWarmUp.map(WarmUp::notes).orElse("")
-                                    + peerWarmUp.map(WarmUp::notes).orElse(""))
+                                    + peerWarmUp.map(WarmUp::notes).orElse("").replace("--warmup", "--peer-warmup"))
                     .flush();
         }
         return runner.status();
