@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
@@ -31,6 +34,10 @@ final class MapImport extends RecipeCommand {
     private static final int BATCH_CHARS = 192 << 10;
 
     private record Line(long number, String text) {}
+
+    /** @param error what is wrong with the line that follows these */
+    private record Batch(
+            List<Line> lines, boolean last, @Nullable String error) {}
 
     @CommandLine.Mixin
     private final MapName.Argument name = new MapName.Argument();
@@ -58,25 +65,42 @@ final class MapImport extends RecipeCommand {
         return ExitStatus.DONE;
     }
 
+    /** Reads the next batch while the node stores one. */
     private void storeAll(String path, JsonLines lines) throws IOException, InterruptedException {
-        List<Line> batch = new ArrayList<>();
-        int chars = 0;
-        try {
-            for (String text = lines.next(); text != null; text = lines.next()) {
-                requireOneValue(text);
-                if (chars + text.length() > BATCH_CHARS) {
-                    store(path, batch);
-                    batch.clear();
-                    chars = 0;
-                }
-                batch.add(new Line(lines.number(), text));
-                chars += text.length();
+        Batch batch = read(lines);
+        while (!batch.last) {
+            FutureTask<Batch> next = new FutureTask<>(() -> read(lines));
+            Thread.ofPlatform().daemon().name("zab-import").start(next);
+            store(path, batch.lines);
+            try {
+                batch = next.get();
+            } catch (ExecutionException e) {
+                throw stoppedAt(lines.number(), ExitStatus.FAILED, String.valueOf(e.getCause()));
             }
-        } catch (InvalidEntryException e) {
-            store(path, batch);
-            throw stoppedAt(lines.number(), ExitStatus.MISUSED, Terminal.escapeControls(e.getMessage()));
         }
-        store(path, batch);
+        store(path, batch.lines);
+        if (batch.error != null) {
+            throw stoppedAt(lines.number(), ExitStatus.MISUSED, Terminal.escapeControls(batch.error));
+        }
+    }
+
+    private static Batch read(JsonLines lines) throws IOException {
+        List<Line> batch = new ArrayList<>();
+        try {
+            for (int chars = 0;
+                    chars < BATCH_CHARS;
+                    chars += batch.getLast().text.length()) {
+                String text = lines.next();
+                if (text == null) {
+                    return new Batch(batch, true, null);
+                }
+                requireOneValue(text);
+                batch.add(new Line(lines.number(), text));
+            }
+            return new Batch(batch, false, null);
+        } catch (InvalidEntryException e) {
+            return new Batch(batch, true, e.getMessage());
+        }
     }
 
     /** Any other line would shift the later ones in the request. */

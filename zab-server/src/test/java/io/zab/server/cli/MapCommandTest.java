@@ -136,7 +136,7 @@ class MapCommandTest {
         Path backup = directory.resolve("one.backup");
         String exported;
         try (MeteringService service = start("1")) {
-            service.run(DONE, "map", "import", "metering", file(blocked(12_000), UTF_8));
+            service.run(DONE, "map", "import", "metering", file(blocked(60_000), UTF_8));
             service.metering
                     .execute(all -> {
                         all.tenants().put("t1", ACME);
@@ -151,7 +151,7 @@ class MapCommandTest {
         Backups.salvageUpTo(
                 data, Backups.planSalvage(data, Backups.planSalvage(data).zxid()), salvaged);
 
-        assertThat(exported).hasLineCount(12_003).endsWith(blocked(12_000));
+        assertThat(exported).hasLineCount(60_003).endsWith(blocked(60_000));
         for (Path from : List.of(backup, salvaged)) {
             assertThat(CommandRun.expect(DONE, "map", "export", "metering", "--from", from)
                             .out())

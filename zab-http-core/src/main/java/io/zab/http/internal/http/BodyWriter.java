@@ -2,6 +2,7 @@ package io.zab.http.internal.http;
 
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.concurrent.Executor;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.IteratingCallback;
@@ -11,18 +12,24 @@ import org.eclipse.jetty.util.IteratingCallback;
  * large as the largest write.
  */
 final class BodyWriter extends IteratingCallback {
+    /** A client that keeps up would otherwise hold a thread for a whole export, and a few would starve the probes. */
+    private static final int BYTES_PER_TURN = 2 << 20;
+
     private final Response response;
     private final Iterator<byte[]> parts;
     private final BodyProgress progress;
+    private final Executor threads;
     private final Callback done;
     private byte[] part = {};
     private int offset;
+    private int bytesInTurn;
     private boolean last;
 
-    BodyWriter(Response response, Iterator<byte[]> parts, BodyProgress progress, Callback done) {
+    BodyWriter(Response response, Iterator<byte[]> parts, BodyProgress progress, Executor threads, Callback done) {
         this.response = response;
         this.parts = parts;
         this.progress = progress;
+        this.threads = threads;
         this.done = done;
     }
 
@@ -30,6 +37,10 @@ final class BodyWriter extends IteratingCallback {
     protected Action process() {
         if (last) {
             return Action.SUCCEEDED;
+        } else if (bytesInTurn >= BYTES_PER_TURN) {
+            bytesInTurn = 0;
+            threads.execute(this::succeeded);
+            return Action.SCHEDULED;
         }
         if (offset == part.length && parts.hasNext()) {
             part = parts.next();
@@ -38,6 +49,7 @@ final class BodyWriter extends IteratingCallback {
         int length = Math.min(Bounds.SLICE_BYTES, part.length - offset);
         ByteBuffer slice = ByteBuffer.wrap(part, offset, length);
         offset += length;
+        bytesInTurn += length;
         last = offset == part.length && !parts.hasNext();
         progress.advance(length);
         response.write(last, slice, this);

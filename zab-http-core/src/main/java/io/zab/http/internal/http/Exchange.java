@@ -283,7 +283,7 @@ final class Exchange {
                     ? List.of(NO_BODY, NO_BODY).iterator()
                     : reply.body().parts();
             progress.start(null);
-            new BodyWriter(response, parts, progress, Callback.from(this::sent, this::end)).iterate();
+            new BodyWriter(response, parts, progress, threads, Callback.from(this::sent, this::end)).iterate();
         } catch (IOException e) {
             end(e);
         }
