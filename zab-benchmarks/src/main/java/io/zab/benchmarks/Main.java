@@ -1,5 +1,6 @@
 package io.zab.benchmarks;
 
+import io.zab.benchmarks.backup.BackupsCommand;
 import io.zab.benchmarks.clients.ClientsCommand;
 import io.zab.benchmarks.export.ExportCommand;
 import io.zab.benchmarks.heap.EntriesCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Option;
             ClientsCommand.class,
             IdleCommand.class,
             RestartCommand.class,
+            BackupsCommand.class,
             HeapCommand.class,
             PauseCommand.class,
             EntriesCommand.class

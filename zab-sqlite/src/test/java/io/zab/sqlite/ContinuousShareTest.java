@@ -171,6 +171,16 @@ class ContinuousShareTest {
     }
 
     @Test
+    void deletedBackupIsReplacedAtTheNextWrite() throws IOException {
+        start(1);
+        Files.delete(nodes.files(".backup").getFirst());
+
+        nodes.write(1, "without a backup");
+
+        nodes.assertComplete();
+    }
+
+    @Test
     void logFilesGiveWayToABackupOnAFullShare() throws IOException {
         Zxid first = start(1);
         nodes.share.limit(() -> 1_000_000 - sizeOf(nodes.directory));

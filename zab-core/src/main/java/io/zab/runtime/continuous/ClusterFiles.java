@@ -167,7 +167,7 @@ public final class ClusterFiles {
      * @throws ZabException if the files do not cover it; the message says what they cover
      */
     public Period reach(Moment moment) {
-        Period period = find(moment, _ -> true);
+        Period period = moment instanceof Moment.End ? furthest() : find(moment, _ -> true);
         if (period == null) {
             throw refusal("do not cover " + moment, moment instanceof Moment.AtTime);
         }

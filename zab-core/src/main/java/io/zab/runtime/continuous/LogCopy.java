@@ -166,9 +166,10 @@ public final class LogCopy implements ApplyThread.History {
 
     /** Reports a new full backup, after the outdated ones have been deleted. */
     public void onBackup(Path file, Zxid zxid) throws IOException {
-        need.onBackup(zxid, Files.size(file), copiedBytes);
+        long fileBytes = Files.size(file);
         cleanupDue.set(true);
         wake();
+        need.onBackup(zxid, fileBytes, copiedBytes);
     }
 
     /** Deletes log files after a full backup has failed, if its disk is full. Returns whether another attempt may succeed. */
@@ -223,6 +224,7 @@ public final class LogCopy implements ApplyThread.History {
         Running copy = running();
         Path folder = copy.target().folder();
         Copier copier = new Copier(applied, node::readLogAfter, copy.target(), bytes -> requireSpace(folder, bytes));
+        DeletedFiles deleted = new DeletedFiles(folder);
         long syncAt = System.nanoTime();
         int failures = 0;
         while (true) {
@@ -231,7 +233,7 @@ public final class LogCopy implements ApplyThread.History {
             boolean sync = last || System.nanoTime() - syncAt >= 0;
             long began = System.nanoTime();
             try {
-                copyRound(copier, sync);
+                copyRound(copier, deleted, sync);
                 syncAt = sync ? began + SYNC_NANOS : syncAt;
                 if (failures > 1) {
                     log.info("the copy of the log to " + folder + " works again");
@@ -271,7 +273,7 @@ public final class LogCopy implements ApplyThread.History {
         }
     }
 
-    private void copyRound(Copier copier, boolean sync) throws IOException {
+    private void copyRound(Copier copier, DeletedFiles deleted, boolean sync) throws IOException {
         if (unsyncedSince == 0) {
             long since = waitingSince.get();
             unsyncedSince = since == 0 ? now() : since;
@@ -290,6 +292,10 @@ public final class LogCopy implements ApplyThread.History {
             deleteUnneeded();
         }
         if (sync) {
+            // What has gone with a new backup was outdated.
+            if (deleted.check() && !cleanup) {
+                need.demand(end, null, unsyncedSince);
+            }
             unsyncedSince = 0;
         }
     }
