@@ -92,6 +92,7 @@ public final class ExportCommand extends Subcommand {
         Files.writeString(lines, String.join("", all.toList()));
         try (ZabEntries zab = new ZabEntries(serverJar, folder)) {
             zab.start(jvmOptions);
+            time(zab.command("export"), exported);
             double importSeconds = time(zab.command("import").redirectInput(lines.toFile()), folder.resolve("log"));
             double exportSeconds = time(zab.command("export"), exported);
             if (Files.mismatch(lines, exported) >= 0) {

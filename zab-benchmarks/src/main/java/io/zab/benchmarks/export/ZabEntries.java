@@ -69,7 +69,7 @@ final class ZabEntries implements AutoCloseable {
         get("/records/metering/tenants?timeout=" + Waits.LIMIT.toMillis());
     }
 
-    /** Returns {@code zab map ACTION}, with the options of {@code bin/zab}. */
+    /** Returns {@code zab map ACTION}, with the options of {@code bin/zab}. The first run creates its archive of classes. */
     ProcessBuilder command(String action) {
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -83,6 +83,16 @@ final class ZabEntries implements AutoCloseable {
                 "metering.tenants",
                 "--server",
                 url);
+        // The JVM archives only the classes of jars.
+        if (Files.isRegularFile(Path.of(serverClassPath))) {
+            command.command()
+                    .addAll(
+                            1,
+                            List.of(
+                                    "-XX:+AutoCreateSharedArchive",
+                                    "-XX:SharedArchiveFile=" + directory.resolve("zab.jsa"),
+                                    "-Xlog:disable"));
+        }
         command.environment().put("ZAB_API_TOKEN", token);
         return command;
     }
