@@ -20,12 +20,15 @@ public final class RangeLog {
     /** Further ranges become a scan. So many would also become one in a command of the default size. */
     private static final int CONTENTS_MAX = 1 << 16;
 
+    /** A range that deletions would split further is read whole, with its contents. So no read costs as much as all deletions. */
+    private static final int PIECES_MAX = 32;
+
     private final Spans contents = new Spans();
     private final Set<Span> sizes = new LinkedHashSet<>();
     private final Spans deleted = new Spans();
 
     public void read(Span span) {
-        deleted.outside(span).forEach(this::readBeforeDeletions);
+        piecesOf(span).forEach(this::readBeforeDeletions);
     }
 
     /** Notes a read that may have seen the map as it was before some of the deletions. */
@@ -34,7 +37,12 @@ public final class RangeLog {
     }
 
     public void readSize(Span span) {
-        sizes.addAll(deleted.outside(span));
+        List<Span> pieces = deleted.outside(span, PIECES_MAX);
+        if (pieces.size() > PIECES_MAX) {
+            readBeforeDeletions(span);
+        } else {
+            sizes.addAll(pieces);
+        }
         if (sizes.size() > SIZES_MAX) {
             sizes.forEach(this::readBeforeDeletions);
             sizes.clear();
@@ -75,7 +83,8 @@ public final class RangeLog {
 
     /** Returns the ranges that a read of this span would add now. */
     public List<Span> piecesOf(Span span) {
-        return deleted.outside(span);
+        List<Span> pieces = deleted.outside(span, PIECES_MAX);
+        return pieces.size() > PIECES_MAX ? List.of(span) : pieces;
     }
 
     /** Returns the ranges without their counts. After a scan there are none. */
@@ -93,6 +102,10 @@ public final class RangeLog {
             }
         }
         return reads;
+    }
+
+    public int deletionCount() {
+        return deleted.size();
     }
 
     public List<Span> deletions() {

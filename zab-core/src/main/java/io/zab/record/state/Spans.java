@@ -64,6 +64,11 @@ public final class Spans {
 
     /** Returns the parts of a span that lie outside this union, in ascending order. None is empty. */
     public List<Span> outside(Span span) {
+        return outside(span, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #outside(Span)}, but it stops early once it has more parts than the limit. */
+    List<Span> outside(Span span, int limit) {
         if (byLow.isEmpty()) {
             return span.isEmpty() ? List.of() : List.of(span);
         }
@@ -76,7 +81,7 @@ public final class Spans {
             } else if (rest.low().compareTo(hole.low()) < 0) {
                 pieces.add(rest.until(hole.low()));
             }
-            if (hole.high() == null) {
+            if (hole.high() == null || pieces.size() > limit) {
                 return pieces;
             }
             rest = rest.from(hole.high());

@@ -53,6 +53,8 @@ final class Draft implements Entries {
     /** Visiting so many keys of a deleted range costs less than searching the slots and loans. */
     private static final int SHORT_RANGE = 256;
 
+    private static final int TINY_DELETIONS_MAX = 64;
+
     /** A key that the function has used. */
     private static final class Slot {
         final Seen seen;
@@ -393,7 +395,9 @@ final class Draft implements Entries {
         RangeLog log = ranges().log();
         int start = span.start(before);
         int end = span.end(before);
-        if (!span.equals(Span.ALL) && (start >= end || !source.hasRanges())) {
+        // The bounds of a tiny range take more of a command than its keys, which matters only if there are many.
+        boolean byKeys = !source.hasRanges() || (end - start <= 2 && log.deletionCount() >= TINY_DELETIONS_MAX);
+        if (!span.equals(Span.ALL) && (start >= end || byKeys)) {
             log.read(span);
             forEachKey(before, start, end, this::remove);
             return;

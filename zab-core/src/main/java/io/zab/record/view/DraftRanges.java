@@ -2,7 +2,6 @@ package io.zab.record.view;
 
 import io.zab.record.state.Key;
 import io.zab.record.state.RangeLog;
-import io.zab.record.state.Span;
 import io.zab.record.state.Tree.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +37,6 @@ final class DraftRanges {
 
     /** Returns whether a read of this key would add no dependence. */
     boolean covers(Key key) {
-        return log.isDeleted(key) || log().readAround(key) instanceof Span;
+        return (walk != null && walk.through(last).contains(key)) || log.isDeleted(key) || log.readAround(key) != null;
     }
 }

@@ -47,9 +47,7 @@ record Frozen(int map, MapCodec codec, Tree entries, ReadObserver observer) impl
 
     @Override
     public void notePassed(Walk walk, Tree.@Nullable Node last, int since) {
-        if (notesReads()) {
-            observer.onRange(map, walk.through(last));
-        }
+        observer.onPassed(map, walk, last);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.zab.record.state.Tree.Node;
 import org.jspecify.annotations.Nullable;
 
 /** The way of one cursor through a range. Two cursors never share one, so it is compared by identity. */
-final class Walk {
+public final class Walk {
     private final Span bounds;
     private final boolean descending;
 
@@ -15,7 +15,7 @@ final class Walk {
     }
 
     /** Returns the range from the start through an entry, or through the end if that is null. */
-    Span through(@Nullable Node last) {
+    public Span through(@Nullable Node last) {
         return last == null ? bounds : descending ? bounds.from(last.key()) : bounds.until(Span.after(last.key()));
     }
 }

@@ -75,13 +75,13 @@ final class Updater<S> implements Driver<S> {
     /** Protocol thread, because the record's own may be in the slow function that needs the turn. */
     private void renewTurn(long now) {
         if (machine.head() instanceof RecordState head && proposer.renewal().isDue(head.turns(), now)) {
-            signal(Patch.RENEWAL);
+            signal(Patch.RENEWAL, Lane.PRIORITY); // A node at its limit of requests must not lose its turn.
         }
     }
 
     /** Proposes a command that concerns only this node's turn. If it fails, the turn expires. */
-    private void signal(Patch patch) {
-        var _ = host.propose(PatchFormat.encode(patch), 1, SIGNAL_DEADLINE, Lane.DIRECT, () -> Footprint.RELEASE);
+    private void signal(Patch patch, Lane signalLane) {
+        var _ = host.propose(PatchFormat.encode(patch), 1, SIGNAL_DEADLINE, signalLane, () -> Footprint.RELEASE);
     }
 
     /** Any thread. */
@@ -122,7 +122,7 @@ final class Updater<S> implements Driver<S> {
         boolean hasTurn = head != null && head.turns().contains(self);
         if ((mayLose || hasTurn) && board.peer().established() && !Worker.isInUpdate()) {
             // A command without reads wins, and so ends this node's turn.
-            signal(new Patch(new SecureRandom().nextLong(), false, 0, 0, List.of()));
+            signal(new Patch(new SecureRandom().nextLong(), false, 0, 0, List.of()), Lane.DIRECT);
         }
     }
 

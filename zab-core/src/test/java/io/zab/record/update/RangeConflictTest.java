@@ -219,12 +219,47 @@ class RangeConflictTest {
         assertThat(commands.read().map()).containsOnlyKeys(20, 90);
     }
 
+    private void fillFrom100(int count) {
+        for (int next = 100; next < 100 + count; next += 10_000) {
+            int first = next;
+            commands.write(all -> IntStream.range(first, Math.min(first + 10_000, 100 + count))
+                    .mapToObj(key -> all.map().put(key, ""))
+                    .toList());
+        }
+    }
+
+    private static Object clearEveryOther(Store all, int count) {
+        IntStream.range(50, 50 + count)
+                .forEach(half -> all.map().subMap(2 * half, 2 * half + 1).clear());
+        return "";
+    }
+
+    @Test
+    void sizeAcrossManyDeletionsStillNoticesAnInsertBesideThem() {
+        fillFrom100(100);
+        Function<Store, ?> read =
+                all -> clearEveryOther(all, 50) + "" + all.map().tailMap(20).size();
+
+        assertThat(commands.patchOf(commands.run(read), 1).parts().getFirst().ranges())
+                .hasSize(1);
+        assertThat(winsBeside(read, all -> move(100, 55).accept(all.map()))).isFalse();
+    }
+
+    @Test
+    void manyTinyRangesTakeNoMoreOfACommandThanTheirKeys() {
+        fillFrom100(140_000);
+
+        commands.write(all -> clearEveryOther(all, 70_000));
+
+        assertThat(commands.read().map().size()).isEqualTo(70_009);
+    }
+
     @Test
     void batchCountsTheSizesThatItsDeletionsSplit() {
         commands.write(all -> IntStream.range(100, 200)
                 .mapToObj(key -> all.map().put(key, ""))
                 .toList());
-        Batch<Store> batch = commands.run(all -> IntStream.range(50, 100)
+        Batch<Store> batch = commands.run(all -> IntStream.range(50, 70)
                 .mapToObj(half -> clear(all.map().subMap(2 * half, 2 * half + 1)))
                 .toList());
         Run<Store> size = commands.run(all -> all.map().size()).runs.getFirst();
