@@ -9,6 +9,7 @@ import io.zab.runtime.continuous.Moment;
 import io.zab.storage.Backup;
 import io.zab.storage.RestoredDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.UUID;
@@ -82,7 +83,12 @@ public final class BackupRestore {
         Path directory = target.directory();
         try {
             Zxid zxid = backup.header().zxid();
-            if (!zxid.equals(acceptLossAfter)) {
+            if (zxid.isAfter(acceptLossAfter) && Files.isDirectory(file)) {
+                throw new ZabException("Not restored: the confirmation is " + acceptLossAfter
+                        + ", but the state to restore from "
+                        + file + " ends at " + zxid + ". To restore an earlier state, name its moment, as with --at "
+                        + acceptLossAfter + ". To restore all up to " + zxid + ", confirm with " + zxid);
+            } else if (!zxid.equals(acceptLossAfter)) {
                 throw new ZabException("Not restored: the confirmation is " + acceptLossAfter + ", but the backup "
                         + file + " ends at " + zxid + ". " + describeLoss(zxid) + " To accept this, confirm with "
                         + zxid);

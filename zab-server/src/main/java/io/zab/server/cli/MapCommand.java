@@ -55,7 +55,9 @@ final class MapCommand extends CommandGroup {
         return Terminal.escapeControls(answer.error().replaceFirst("^\\[\\d+](\\.|: )", ""));
     }
 
-    @CommandLine.Command(name = "list", description = "List the maps of all records: name, entries, bytes and types.")
+    @CommandLine.Command(
+            name = "list",
+            description = "List the maps of all records: name, entries, bytes, conflicts at this node, and types.")
     private static final class ListAll extends RecipeCommand {
         ListAll(Terminal terminal) {
             super(terminal);
@@ -71,12 +73,13 @@ final class MapCommand extends CommandGroup {
                             "name", record.get("name") + "." + map.get("name"),
                             "entries", map.get("entries"),
                             "bytes", map.get("bytes"),
+                            "conflicts", map.get("conflicts"),
                             "key", map.get("key"),
                             "value", map.get("value")));
                 }
             }
             if (!json) {
-                new Table(terminal, "name", "entries", "bytes", "key", "value").print(rows);
+                new Table(terminal, "name", "entries", "bytes", "conflicts", "key", "value").print(rows);
             }
             return print(answer, "");
         }

@@ -46,7 +46,7 @@ final class MapImport extends RecipeCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "FILE",
-            description = "One object with map, key and value on each line. Default: stdin.")
+            description = "One object with map, key, value and optionally expect on each line. Default: stdin.")
     private String file = "-";
 
     private long stored;

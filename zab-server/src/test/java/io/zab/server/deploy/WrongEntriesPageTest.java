@@ -56,6 +56,10 @@ class WrongEntriesPageTest {
         String section = Files.readString(Path.of("../docs/operate/bad-release.md"))
                 .split("## A record has wrong entries", 2)[1]
                 .split("\n## ", 2)[0];
+        Installation.require("python3");
+        Files.writeString(
+                directory.resolve("repair.py"),
+                section.split("```python\n", 2)[1].split("```", 2)[0]);
         Map<String, ?> settings = Map.of("zab.backup.dir", directory.resolve("backups"), "zab.backup.continuous", true);
         try (Installation installed = new Installation(directory);
                 MeteringService started = new MeteringService(directory.resolve("service"), settings)) {
@@ -82,14 +86,17 @@ class WrongEntriesPageTest {
                                 + (line.contains("history") ? "The history covers.*" : ""));
             }
 
+            setQuotas(400, 401, 800);
+            assertThat(run("! zab map import metering < repair.jsonl 2>&1")).contains("line 1");
+
             List<String> entries =
                     run("zab map export metering.tenants").lines().toList();
             assertThat(entries)
                     .filteredOn(entry -> entry.contains("\"quota\":500,"))
-                    .hasSize(900);
+                    .hasSize(899);
             assertThat(entries)
                     .filteredOn(entry -> entry.contains("\"quota\":800,"))
-                    .hasSize(100);
+                    .hasSize(101);
         }
     }
 }

@@ -1,11 +1,14 @@
 package io.zab.http.internal.records;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -44,6 +47,54 @@ final class Syntax {
 
     static JsonGenerator generator(OutputStream out) {
         return FACTORY.createGenerator(ObjectWriteContext.empty(), out);
+    }
+
+    static void writeString(String text, JsonGenerator out) {
+        if (hasSupplementary(text)) {
+            out.writeString(new WithPairs(text));
+        } else {
+            out.writeString(text);
+        }
+    }
+
+    static void writeName(String text, JsonGenerator out) {
+        if (hasSupplementary(text)) {
+            out.writeName(new WithPairs(text));
+        } else {
+            out.writeName(text);
+        }
+    }
+
+    private static boolean hasSupplementary(String text) {
+        return text.codePointCount(0, text.length()) < text.length();
+    }
+
+    /** Keeps the characters above U+FFFF as they are. {@link Escapes} sees one unit at a time, so it escapes their halves. */
+    private static final class WithPairs extends SerializedString {
+        private static final long serialVersionUID = 1;
+        private static final Pattern BACKSLASH_OR_PAIR = Pattern.compile("\\\\(?:\\\\|u(d[89ab]..)\\\\u(d[c-f]..))");
+
+        WithPairs(String text) {
+            super(text);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (JsonGenerator out = generator(bytes)) {
+                out.writeString(text);
+            }
+            String quoted = bytes.toString(StandardCharsets.UTF_8);
+            _quotedUTF8Ref = BACKSLASH_OR_PAIR
+                    .matcher(quoted.substring(1, quoted.length() - 1))
+                    .replaceAll(WithPairs::unescape)
+                    .getBytes(StandardCharsets.UTF_8);
+        }
+
+        private static String unescape(MatchResult found) {
+            if (found.group(1) == null) {
+                return "$0";
+            }
+            int character = Character.toCodePoint(
+                    (char) HexFormat.fromHexDigits(found.group(1)), (char) HexFormat.fromHexDigits(found.group(2)));
+            return Character.getType(character) == Character.FORMAT ? "$0" : Character.toString(character);
+        }
     }
 
     static JsonParser parser(String text) {

@@ -35,7 +35,7 @@ final class ValueWriter {
             case "List" -> writeArray(type, (List<?>) value, out);
             case "Optional" -> writeArray(type, ((Optional<?>) value).stream().toList(), out);
             case "Set", "Map" -> writeElements(type, (Elements) value, out);
-            default -> out.writeString(Scalars.format(value));
+            default -> Syntax.writeString(Scalars.format(value), out);
         }
     }
 
@@ -112,7 +112,7 @@ final class ValueWriter {
         out.writeStartObject();
         for (Object each : entries) {
             Map.Entry<?, ?> entry = (Map.Entry<?, ?>) each;
-            out.writeName(Scalars.format(entry.getKey()));
+            Syntax.writeName(Scalars.format(entry.getKey()), out);
             write(map.children().getLast(), entry.getValue(), out);
         }
         out.writeEndObject();

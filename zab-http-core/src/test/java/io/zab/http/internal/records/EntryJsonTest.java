@@ -243,6 +243,15 @@ class EntryJsonTest {
     }
 
     @Test
+    void writesCharactersAboveTheBasicPlaneSoThatGrepFindsThem() {
+        String line = tenant(
+                "{\"name\":\"𠮷田 😀 \\\\ud842\\\\udfb7 \\u009b \\udb40\\udc01\",\"quota\":0,\"price\":\"1\",\"plan\":\"FREE\","
+                        + "\"phone\":null,\"ports\":[],\"shapes\":[]}");
+
+        assertThat(reformat(line)).isEqualTo(line);
+    }
+
+    @Test
     void acceptsAnyOrderOfMembersAndFillsInOptionalAndAddedComponents() {
         String typed = """
                 { "value": {"ports": {"sorted": [443, 80, 22]}, "plan": "FREE", "price": 1.50, "quota": -0, "name": ""},
