@@ -138,7 +138,7 @@ class RestoreClusterTest {
                 .isInstanceOf(ZabException.class)
                 .hasMessageContaining("not a complete backup");
         assertThatThrownBy(() -> cluster.restore(temp.resolve("missing"))).hasMessageContaining("does not exist");
-        assertThatThrownBy(() -> cluster.restore(temp)).hasMessageContaining("is not a file");
+        assertThatThrownBy(() -> cluster.restore(temp)).hasMessageContaining("no intact backup");
         assertThatNullPointerException().isThrownBy(() -> cluster.restore(null)).withMessage("backup");
 
         write(node);
