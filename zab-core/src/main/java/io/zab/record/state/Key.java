@@ -17,9 +17,13 @@ public record Key(byte[] bytes) implements Comparable<Key> {
         return other instanceof Key key && Arrays.equals(bytes, key.bytes);
     }
 
-    /** Returns the 32-bit FNV-1a hash. A {@link Reservation} stores it, so it is part of the format. */
     @Override
     public int hashCode() {
+        return storedHash();
+    }
+
+    /** Returns the 32-bit FNV-1a hash. A {@link Reservation} stores it, so it is part of the format and must never change. */
+    int storedHash() {
         int hash = 0x811C9DC5;
         for (byte each : bytes) {
             hash = (hash ^ (each & 0xFF)) * 0x01000193;

@@ -34,7 +34,7 @@ record Reservation(NavigableSet<Long> marks) {
     }
 
     private static long markOf(Part part, Step step) {
-        return startOf(part.map()) | Integer.toUnsignedLong(step.key().hashCode());
+        return startOf(part.map()) | Integer.toUnsignedLong(step.key().storedHash());
     }
 
     /** Returns whether a part writes something that is reserved. A hash does not show whether a deleted range has its key. */
