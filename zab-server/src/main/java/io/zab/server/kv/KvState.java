@@ -1,31 +1,30 @@
 package io.zab.server.kv;
 
 import io.zab.Zxid;
+import io.zab.collect.PersistentMap;
 import io.zab.heap.ArrayLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
 /**
  * An immutable view of the whole store at one zxid. Any thread may keep and read it. An update copies only the path to
  * the changed key, so keeping an old view is cheap at any size.
  */
 public final class KvState {
-    static final KvState EMPTY = new KvState(Zxid.NONE, TreePMap.empty(), 0);
+    static final KvState EMPTY = new KvState(Zxid.NONE, PersistentMap.empty(), 0);
 
     private static final int ENTRY_BYTES = 200;
 
     private final Zxid zxid;
-    private final TreePMap<String, KvEntry> tree;
+    private final PersistentMap<String, KvEntry> tree;
     private final long bytes;
 
-    private KvState(Zxid zxid, TreePMap<String, KvEntry> tree, long bytes) {
+    private KvState(Zxid zxid, PersistentMap<String, KvEntry> tree, long bytes) {
         this.bytes = bytes;
         this.zxid = zxid;
         this.tree = tree;
@@ -47,13 +46,13 @@ public final class KvState {
     /** Returns the first entry after a key, or null. The empty string precedes all keys. */
     @Nullable
     KvEntry after(String key) {
-        Map.Entry<String, KvEntry> next = tree.higherEntry(key);
-        return next == null ? null : next.getValue();
+        PersistentMap.Node<String, KvEntry> next = tree.higher(key);
+        return next == null ? null : next.value();
     }
 
     /** Visits the entries in key order. */
     public void forEach(Consumer<KvEntry> action) {
-        tree.values().forEach(action);
+        tree.forEach(node -> action.accept(node.value()));
     }
 
     /** Returns the heap that the entries take at most. */
@@ -75,11 +74,11 @@ public final class KvState {
     }
 
     KvState with(Zxid now, KvEntry entry) {
-        return new KvState(now, tree.plus(entry.key(), entry), bytes + growth(entry.key(), entry.value()));
+        return new KvState(now, tree.put(entry.key(), entry), bytes + growth(entry.key(), entry.value()));
     }
 
     KvState without(Zxid now, String key) {
-        return new KvState(now, tree.minus(key), bytes - chargeOf(key));
+        return new KvState(now, tree.remove(key), bytes - chargeOf(key));
     }
 
     KvState at(Zxid now) {
