@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/develop/test-your-application.md. */
+/** Runs a state machine in the test cluster, as docs/develop/test-your-application.md advises. */
 class StockTest {
     static Mount<Command, Boolean, Stock> addStock(ZabNodeBuilder builder) {
         var stock = Mount.of(1, "stock", 2, Codec.records(Command.class), new Stock()); // id, name, version

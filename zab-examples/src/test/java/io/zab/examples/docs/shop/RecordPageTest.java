@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
+import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.Replicated;
 import io.zab.embedded.Zab;
@@ -80,6 +81,30 @@ class RecordPageTest {
 
         shop.execute(all -> all.pay(id)).get();
         assertThat(settled.get().status()).isEqualTo(Status.PAID);
+    }
+
+    @Test
+    void functionDoesNotSeeTheThreadLocalOfItsCaller() throws Exception {
+        var user = new InheritableThreadLocal<String>();
+        user.set("ann");
+
+        assertThat(shop.update(_ -> Optional.ofNullable(user.get())).get()).isEmpty();
+    }
+
+    @Test
+    void awaitBeyondTheLimitOnRequestsIsRefused() throws Exception {
+        var small = Replicated.of(1, "shop", Shop.class);
+        try (var _ = Zab.inMemory(node -> node.mount(small.mount()).outstandingMax(100, 4 << 20))) {
+            for (int i = 0; i < 100; i++) {
+                assertThat(small.await(_ -> Optional.empty(), MINUTE)).isNotDone();
+            }
+
+            assertThatThrownBy(small.await(_ -> Optional.empty(), MINUTE)::get)
+                    .hasCauseInstanceOf(OverloadedException.class);
+            assertThat(small.update(all -> all.stock().merge("lamp", 1, Integer::sum))
+                            .get())
+                    .isEqualTo(1);
+        }
     }
 
     @Test
