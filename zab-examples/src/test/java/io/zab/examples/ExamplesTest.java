@@ -8,6 +8,7 @@ import io.zab.examples.election.ElectionExample;
 import io.zab.examples.job.JobExample;
 import io.zab.examples.lock.LockExample;
 import io.zab.examples.queue.QueueExample;
+import io.zab.examples.record.BankExample;
 import io.zab.examples.typed.ThreeNodes;
 import io.zab.examples.typed.TicketsExample;
 import io.zab.examples.work.WorkExample;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Runs the examples and checks what they print. They mostly wait for a lease to end, so they all run at once. */
 class ExamplesTest {
     private static final List<Class<?>> EXAMPLES = List.of(
+            BankExample.class,
             LockExample.class,
             ElectionExample.class,
             JobExample.class,
@@ -75,6 +77,20 @@ class ExamplesTest {
 
     private static String output(Class<?> example) throws Exception {
         return RUNS.get(example).get(120, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void bankRefusesTheOverdraftPaysARepeatOnceAndSurvivesItsLeader() throws Exception {
+        List<String> lines = output(BankExample.class).lines().toList();
+
+        assertThat(lines).contains("node 2 reads {ann=100}");
+        assertThat(lines).filteredOn(line -> line.endsWith(" has paid")).hasSize(2);
+        assertThat(lines)
+                .filteredOn(line -> line.endsWith("ann has too little money"))
+                .hasSize(1);
+        assertThat(lines.stream().dropWhile(line -> !line.startsWith("killing node")))
+                .filteredOn(line -> line.endsWith("reads {ann=20, bob=65, eve=15}"))
+                .hasSize(3);
     }
 
     @Test

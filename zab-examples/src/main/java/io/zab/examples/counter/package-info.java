@@ -1,5 +1,5 @@
 /**
- * An example of the untyped API. For a new service, start with {@code ThreeNodes} in the package {@code typed}.
+ * An example of the untyped API. For a new service, start with {@code BankExample} in the package {@code record}.
  * The documentation shows these sources, and a test keeps the two equal.
  *
  * <p>{@link io.zab.examples.counter.Counter} is the state machine; its {@code main} runs three nodes in one JVM.
