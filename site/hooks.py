@@ -53,7 +53,7 @@ def on_files(files, config):
     for sample in ROOT.glob("samples/*/pom.xml"):
         files.append(File.generated(config, f"samples/{sample.parent.name}.zip", content=zip_project(sample.parent)))
     add_folder(files, config, "mermaid", ROOT / "target/mermaid/package")
-    index = "# Javadoc\n\nMost applications start with the Javadoc of `Zab`.\n\n"
+    index = "# Javadoc\n\nMost applications start with the Javadoc of `Replicated`, which shares a record among the nodes, and the Javadoc of `Zab`, which starts a node.\n\n"
     for module, folder in JAVADOC.items():
         add_folder(files, config, f"javadoc/{module}", folder)
         index += f"- [{module}]({module}/index.html)\n"

@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  *         }
  *     }
  * }
+ * }
  *
- * var seats = Replicated.of(1, "seats", Seats.class);
- * builder.mount(seats.mount()).start();
+ * <p>Mount it on each node:
+ *
+ * {@snippet :
+ * var seats = Replicated.of(1, "seats", Seats.class); // id, name
+ * ZabNode node = builder.mount(seats.mount()).start();
  * seats.execute(all -> all.book("A1", "ann")).get();
  * }
  *

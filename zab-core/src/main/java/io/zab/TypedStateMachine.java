@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The application's replicated state, which a {@link Mount} adds to a node. All nodes apply the same commands in the same
- * order, so all reach the same state.
+ * order, so all reach the same state. If the state fits in maps, a {@link Replicated} record needs less code, and no determinism.
  *
  * <p><b>It must start empty.</b> At each start, the node restores a snapshot or replays the whole log. A file or database that
  * survives a restart would get those commands twice. To keep one, implement {@link TypedOnDiskStateMachine}.

@@ -49,7 +49,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The recipes, on a running node or on a client of servers. Thread-safe.
+ * A running node with your records and the recipes, or a client of servers with only the recipes. Thread-safe.
+ *
+ * <p>This starts one node with a {@link io.zab.Replicated} record. {@link #fromEnvironment(Consumer)} starts a node of a cluster in
+ * the same way.
+ *
+ * {@snippet :
+ * var seats = Replicated.of(1, "seats", Seats.class); // id, name
+ * try (var _ = Zab.standalone(directory, node -> node.mount(seats.mount()))) {
+ *     seats.execute(all -> all.book("A1", "ann")).get();
+ *     IO.println(seats.read().get());
+ * }
+ * }
+ *
+ * <p>Locks, queues and jobs need no mount:
  *
  * <pre>{@code
  * try (Zab zab = Zab.fromEnvironment();

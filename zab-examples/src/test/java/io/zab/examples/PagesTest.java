@@ -9,39 +9,60 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the Java examples in the documentation come from compiled sources and that links resolve. */
+/** Checks that the Java examples in the manual and the Javadoc's snippets come from compiled sources, and that links resolve. */
 class PagesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
     private static final Pattern JAVA = Pattern.compile("```(?:java|kotlin)\n(.*?)```", Pattern.DOTALL);
+
+    /** A snippet ends with its paragraph, so its code has no blank line. */
+    private static final Pattern SNIPPET = Pattern.compile("(?s)\\{@snippet :\n(.*?) +\\* }\n +\\*/?\n");
+
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
     @Test
     void everyJavaExampleIsAnExcerptOfACompiledSource() {
+        assertCompiled(pages(), JAVA, UnaryOperator.identity());
+    }
+
+    @Test
+    void everyJavadocSnippetIsAnExcerptOfACompiledSource() throws IOException {
+        try (Stream<Path> modules = Files.list(ROOT)) {
+            List<Path> mainSources = modules.map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .flatMap(folder -> files(folder, ".java"))
+                    .toList();
+            assertCompiled(mainSources, SNIPPET, snippet -> snippet.replaceAll("(?m)^ +\\* ?", ""));
+        }
+    }
+
+    /** @param toCode turns the first group of {@code examples} into source code */
+    private static void assertCompiled(List<Path> documents, Pattern examples, UnaryOperator<String> toCode) {
         List<String> sources = Stream.of(
                         "samples", "zab-server/src", "zab-examples/src", "zab-spring-boot-starter/src/test")
                 .flatMap(folder -> Stream.of(".java", ".kt").flatMap(ending -> files(ROOT.resolve(folder), ending)))
                 .map(PagesTest::read)
                 .toList();
         List<String> shown = new ArrayList<>();
-        for (Path page : pages()) {
-            for (Matcher example = JAVA.matcher(read(page)); example.find(); ) {
-                String code = example.group(1);
+        for (Path document : documents) {
+            for (Matcher example = examples.matcher(read(document)); example.find(); ) {
+                String code = toCode.apply(example.group(1));
                 shown.add(code);
                 // The source may indent the excerpt, as class members or as the body of a method.
                 List<String> forms = Stream.of(0, 4, 8, 12)
                         .map(indent -> code.replaceAll("(?m)^(?=.)", " ".repeat(indent)))
                         .toList();
-                assertThat(sources)
-                        .as("a source must contain this example from " + page + ":\n" + code)
-                        .anyMatch(source -> forms.stream().anyMatch(source::contains));
+                assertThat(sources.stream().anyMatch(source -> forms.stream().anyMatch(source::contains)))
+                        .as("a source must contain this example from %s:%n%s", document, code)
+                        .isTrue();
             }
         }
         assertThat(shown).isNotEmpty();

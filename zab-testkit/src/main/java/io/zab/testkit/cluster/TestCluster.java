@@ -22,12 +22,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster of real nodes in this JVM, on an in-memory network and in-memory storage.
  *
- * <pre>{@code
- * try (TestCluster<Counter> cluster = TestCluster.start(3, Counter::new)) {
+ * {@snippet :
+ * try (var cluster = TestCluster.start(3, node -> {
+ *     var seats = Replicated.of(1, "seats", Seats.class);
+ *     node.mount(seats.mount());
+ *     return seats;
+ * })) {
  *     cluster.kill(cluster.awaitLeader());
- *     cluster.node(cluster.awaitLeader()).propose(payload).get();
+ *     Replicated<Seats> survivor = cluster.get(cluster.awaitLeader());
+ *     survivor.execute(all -> all.book("A1", "ann")).get();
+ *     assertThat(survivor.read().get().guests()).containsKey("A1");
  * }
- * }</pre>
+ * }
  *
  * <p>Nodes have the ids 1 to {@code size}. Each start of a node is a new <em>incarnation</em>: the setup function runs
  * again, and the node recovers its state from the storage of the previous one.
