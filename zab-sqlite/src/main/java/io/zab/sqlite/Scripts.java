@@ -39,6 +39,19 @@ public final class Scripts {
      * Returns the scripts of a database that began with the deprecated constructor. Its rules hold until the first of {@code next} becomes
      * active.
      *
+     * <p>To move a database from that constructor:
+     *
+     * <ol>
+     *   <li>Keep your list unchanged. If the mount's active version is higher than the number of scripts, append empty strings
+     *       until each version has one.
+     *   <li>Pass that list to this method, followed by one new script, as in {@code super(Scripts.after(EARLIER, ""))}.
+     *   <li>Raise the mount's version by one, so that it includes the new script.
+     *   <li>Restart the nodes one at a time, and wait until each is ready.
+     * </ol>
+     *
+     * <p>Keep this call from then on, because it tells zab which versions had the old rules. A node refuses to start with
+     * {@link #of} on such a database.
+     *
      * <p>The commands of the earlier versions keep these rules:
      *
      * <ul>
