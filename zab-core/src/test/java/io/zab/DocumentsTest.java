@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ class DocumentsTest {
     private static final Path RULES = ROOT.resolve("docs/internals/rules.md");
     private static final Path TROUBLESHOOTING = ROOT.resolve("docs/operate/troubleshoot.md");
     private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
+    private static final String PACKAGE_INFO = "package-info.java";
 
     /** Pages that are kept beside the files they describe. */
     private static final List<Path> CATALOGUES = List.of(
@@ -37,6 +39,7 @@ class DocumentsTest {
 
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
+    private static final Pattern JAVADOC_CODE = Pattern.compile("\\{@code ([^}]+)}");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"\n]+)\"");
     private static final Pattern MEMBER = Pattern.compile("(?<![.\\w])([A-Z]\\w+)\\.([a-z]\\w+)\\b(?!\\.)");
     private static final Pattern JAVA_FILE = Pattern.compile("[\\w/]+/\\w+\\.java");
@@ -77,14 +80,14 @@ class DocumentsTest {
     private static final Map<String, String> SOURCES = sources("src");
 
     @Test
-    void everyMethodAndTypeThatAPageNamesExists() {
+    void everyMethodAndTypeThatAPageOrAPackageCommentNamesExists() {
         // A word in a comment or a message does not show that a type of that name exists.
         Set<String> identifiers = SOURCES.values().stream()
                 .flatMap(source -> Arrays.stream(
                         COMMENT_OR_STRING.matcher(source).replaceAll(" ").split("\\W+")))
                 .collect(Collectors.toSet());
         Set<String> missing = new TreeSet<>();
-        for (Path page : pages()) {
+        for (Path page : Stream.concat(pages().stream(), packageComments()).toList()) {
             for (String code : codeIn(page)) {
                 for (Matcher member = MEMBER.matcher(code); member.find(); ) {
                     String source = SOURCES.get(member.group(1));
@@ -204,8 +207,13 @@ class DocumentsTest {
         }
     }
 
+    /** They map the classes of their packages, and the compiler checks no name in a code tag. */
+    private static Stream<Path> packageComments() {
+        return javaFiles("src/main").stream().filter(file -> file.endsWith(PACKAGE_INFO));
+    }
+
     private static List<String> codeIn(Path page) {
-        return CODE.matcher(CODE_BLOCK.matcher(read(page)).replaceAll(""))
+        return (page.endsWith(PACKAGE_INFO) ? JAVADOC_CODE : CODE).matcher(CODE_BLOCK.matcher(read(page)).replaceAll(""))
                 .results()
                 .map(match -> match.group(1))
                 .toList();
@@ -217,6 +225,15 @@ class DocumentsTest {
 
     private static Map<String, String> sources(String folder) {
         Map<String, String> sources = new TreeMap<>();
+        for (Path file : javaFiles(folder)) {
+            String name = file.getFileName().toString().replace(".java", "");
+            sources.merge(name, read(file), (one, other) -> one + "\n" + other);
+        }
+        return sources;
+    }
+
+    private static List<Path> javaFiles(String folder) {
+        List<Path> found = new ArrayList<>();
         for (String module : List.of(
                 "zab-core",
                 "zab-transport-netty",
@@ -238,16 +255,12 @@ class DocumentsTest {
                 continue;
             }
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve(folder))) {
-                for (Path file :
-                        files.filter(each -> each.toString().endsWith(".java")).collect(Collectors.toList())) {
-                    String name = file.getFileName().toString().replace(".java", "");
-                    sources.merge(name, read(file), (one, other) -> one + "\n" + other);
-                }
+                files.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        return sources;
+        return found;
     }
 
     private static String read(Path file) {

@@ -13,6 +13,10 @@
  *   kv        the key-value state machine; /kv, /dump and /entries
  * </pre>
  *
+ * <p>For {@code zab start}, {@code SettingSources} merges the file, the environment and the flags. {@code NodeCommand} adds the key-value
+ * store and the recipes to the builder, and {@code NodeRuntime} closes the node, its transport and its port. The operator's commands and
+ * the console are clients of the port's routes. Commands such as {@code verify}, {@code salvage} and {@code restore} work on files instead.
+ *
  * <p>The HTTP server and the other routes are in the module zab-http-core, which {@code io.zab.http.internal.port} maps.
  */
 @NullMarked

@@ -41,6 +41,18 @@
  *       <td>Acquisitions, refutations and clients' renewals, which wait until the committed proposals are applied
  *       <td>A delay, or {@code DeadlinePassedException}
  * </table>
+ *
+ * <p><b>Lanes.</b> A library chooses a {@link io.zab.MountHost.Lane} for each operation, so that neither a blocked application
+ * callback nor a flood of writes need delay it. The priority lane takes an ordinary permit, or else a control permit while fewer than
+ * 384 are in use.
+ *
+ * <p><b>Pacing.</b> A node's lease renewal overtakes the committed proposals. Lock requests, the records that show a suspected node to
+ * be alive, and the renewals of clients cannot do that: they wait until those proposals are applied. A long backlog could therefore
+ * cost a healthy process its locks, so a node paces its proposals to keep the backlog short. Only reads and the urgent lane overtake a
+ * delayed proposal, because a release must follow the writes that its lock protected.
+ *
+ * <p>A node also paces while it cannot know of sessions: while it is not ready, or skips a mount. A node that is much slower than the
+ * quorum still loses its session, because the leader slows down for it only so far (decision 20).
  */
 @NullMarked
 package io.zab.runtime.admission;

@@ -1,5 +1,5 @@
 /**
- * The commands: their options, output and exit status. The command {@code xyz} is the class {@code XyzCommand}, and
+ * The commands: their options, output and exit status. Each has a class of its name, such as {@code StatusCommand}, and
  * {@link io.zab.server.cli.ServerCommands} lists them all.
  */
 @NullMarked
