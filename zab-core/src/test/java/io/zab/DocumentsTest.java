@@ -213,7 +213,8 @@ class DocumentsTest {
     }
 
     private static List<String> codeIn(Path page) {
-        return (page.endsWith(PACKAGE_INFO) ? JAVADOC_CODE : CODE).matcher(CODE_BLOCK.matcher(read(page)).replaceAll(""))
+        return (page.endsWith(PACKAGE_INFO) ? JAVADOC_CODE : CODE)
+                .matcher(CODE_BLOCK.matcher(read(page)).replaceAll(""))
                 .results()
                 .map(match -> match.group(1))
                 .toList();
