@@ -1,5 +1,8 @@
 package io.zab.record.state;
 
+import java.nio.ByteOrder;
+import java.lang.invoke.VarHandle;
+import java.lang.invoke.MethodHandles;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class PackedKeys {
     /** Each insertion copies a page's packed keys. A longer key fills a cache line anyway, so it is shared instead. */
     static final int PACKED_BYTES_MAX = 64;
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes;
 
@@ -79,7 +84,24 @@ final class PackedKeys {
         }
         return key != null
                 ? Arrays.compareUnsigned(key, 0, key.length, other, from, to)
-                : Arrays.compareUnsigned(bytes, offsets[index], offsets[index + 1], other, from, to);
+                : comparePacked(offsets[index], offsets[index + 1], other, from, to);
+    }
+
+    /** Most keys fit into two words, which take less time to compare than the JDK's vector loop takes to begin. */
+    private int comparePacked(int start, int end, byte[] other, int from, int to) {
+        int lastWord = Math.min(end - start, to - from) - Long.BYTES;
+        if (lastWord < 0 || lastWord > Long.BYTES) {
+            return Arrays.compareUnsigned(bytes, start, end, other, from, to);
+        }
+        int order = Long.compareUnsigned(wordOf(bytes, start), wordOf(other, from));
+        if (order == 0) {
+            order = Long.compareUnsigned(wordOf(bytes, start + lastWord), wordOf(other, from + lastWord));
+        }
+        return order != 0 ? order : (end - start) - (to - from);
+    }
+
+    private static long wordOf(byte[] array, int at) {
+        return (long) WORDS.get(array, at);
     }
 
     /**

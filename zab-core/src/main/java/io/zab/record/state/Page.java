@@ -1,5 +1,6 @@
 package io.zab.record.state;
 
+import java.util.Objects;
 import java.util.Arrays;
 
 /**
@@ -16,6 +17,9 @@ final class Page {
 
     /** It bounds an entry's share of the pages, on which {@link EntryCost} relies. */
     static final int WIDTH_MIN = 16;
+
+    /** The most keys for one {@link #putAll}. A page with so many more still has offsets that fit, and splits into one branch. */
+    static final int PUTS_MAX = 512;
 
     static final Page EMPTY = of(0, PackedKeys.of(), new Object[0], new long[0]);
 
@@ -50,12 +54,31 @@ final class Page {
         return page;
     }
 
-    private static Page branchOf(Page left, Page right) {
-        return of(
-                left.height + 1,
-                PackedKeys.of(left.keys.get(0), right.keys.get(0)),
-                new Object[] {left, right},
-                new long[] {left.size, right.size});
+    private static Page branchOf(Page... children) {
+        byte[][] firstKeys = new byte[children.length][];
+        long[] sizes = new long[children.length];
+        for (int at = 0; at < children.length; at++) {
+            firstKeys[at] = children[at].keys.get(0);
+            sizes[at] = children[at].size;
+        }
+        Object[] items = Arrays.copyOf(children, children.length, Object[].class);
+        return of(children[0].height + 1, PackedKeys.of(firstKeys), items, sizes);
+    }
+
+    private static Page leafOf(Step[] puts, int from, int to, long revision) {
+        byte[][] keys = new byte[to - from][];
+        Object[] values = new Object[to - from];
+        long[] revisions = new long[to - from];
+        for (int at = 0; at < keys.length; at++) {
+            keys[at] = puts[from + at].key().bytes();
+            values[at] = valueOf(puts[from + at]);
+            revisions[at] = revision;
+        }
+        return of(0, PackedKeys.of(keys), values, revisions);
+    }
+
+    private static byte[] valueOf(Step put) {
+        return Objects.requireNonNull(put.value());
     }
 
     int width() {
@@ -117,6 +140,57 @@ final class Page {
         return withChild(at, child(at).put(key, value, revision));
     }
 
+    /**
+     * Stores the values of some steps, whose keys strictly ascend, and copies a page once for all of them. It begins with the
+     * highest key, so that an insertion moves no item that is still to change.
+     */
+    Page putAll(Step[] puts, int from, int to, long revision) {
+        if (to - from == 1) {
+            return put(puts[from].key().bytes(), valueOf(puts[from]), revision);
+        }
+        Page page = new Page(height, keys, items.clone(), numbers.clone()).deriveTotals(this, 0, 0, 0);
+        for (int end = to, start; end > from; end = start) {
+            byte[] key = puts[end - 1].key().bytes();
+            int at = height == 0 ? keys.search(key) : childFor(key);
+            if (at < 0) {
+                start = ~at == 0 ? from : startOfRun(puts, from, end, ~at - 1, false);
+                page = page.splice(~at, ~at, leafOf(puts, start, end, revision));
+            } else if (height == 0) {
+                start = end - 1;
+                page.set(at, valueOf(puts[start]), revision);
+            } else {
+                start = at == 0 ? from : startOfRun(puts, from, end, at, true);
+                Page child = child(at).putAll(puts, start, end, revision);
+                if (child.width() <= WIDTH_MAX && bounds(at, child)) {
+                    page.set(at, child, child.size);
+                } else {
+                    page = page.withChild(at, child);
+                }
+            }
+        }
+        return page;
+    }
+
+    /** Returns the first of the steps before {@code end} whose key exceeds that of an item. The last one is known to. */
+    private int startOfRun(Step[] puts, int from, int end, int item, boolean orEquals) {
+        int start = end - 1;
+        while (start > from && keys.compare(item, puts[start - 1].key().bytes()) < (orEquals ? 1 : 0)) {
+            start--;
+        }
+        return start;
+    }
+
+    /** Replaces an item of a page that {@link #putAll} is still creating, and whose arrays no tree has. */
+    private void set(int at, Object item, long number) {
+        boolean wasNewest = newestOf(at, at + 1) == newest;
+        addTotals(this, at, at + 1, -1);
+        items[at] = item;
+        numbers[at] = number;
+        addTotals(this, at, at + 1, 1);
+        long added = newestOf(at, at + 1);
+        newest = added >= newest ? added : wasNewest ? newestOf(0, width()) : newest;
+    }
+
     /** Returns this same page if it lacks the key. */
     Page remove(byte[] key) {
         if (height == 0) {
@@ -137,8 +211,12 @@ final class Page {
                     ? splice(0, 2, parentOf(child, child(1)))
                     : splice(at - 1, at + 1, parentOf(child(at - 1), child));
         }
-        boolean bounded = child.size == childSize(at) || keys.bounds(at, child.keys);
-        return with(at, bounded ? keys : keys.splice(at, at + 1, child.keys.slice(0, 1)), child, child.size);
+        return with(at, bounds(at, child) ? keys : keys.splice(at, at + 1, child.keys.slice(0, 1)), child, child.size);
+    }
+
+    /** Returns whether a child's key also suits its replacement. */
+    private boolean bounds(int at, Page replacement) {
+        return replacement.size == childSize(at) || keys.bounds(at, replacement.keys);
     }
 
     /** Returns the root of a tree with the entries below this position. */
@@ -200,11 +278,14 @@ final class Page {
                 : left.splice(end, end, right).parent();
     }
 
-    /** Returns a branch with this page, or with its halves if it is too wide. */
+    /** Returns a branch with this page, or with its equal parts if it is too wide. */
     private Page parent() {
-        return width() > WIDTH_MAX
-                ? branchOf(slice(0, width() / 2), slice(width() / 2, width()))
-                : of(height + 1, keys.slice(0, 1), new Object[] {this}, new long[] {size});
+        Page[] parts = new Page[Math.ceilDiv(width(), WIDTH_MAX)];
+        for (int at = 0; at < parts.length; at++) {
+            parts[at] =
+                    parts.length == 1 ? this : slice(width() * at / parts.length, width() * (at + 1) / parts.length);
+        }
+        return branchOf(parts);
     }
 
     private Page slice(int from, int to) {

@@ -1,5 +1,6 @@
 package io.zab.record.state;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -36,13 +37,14 @@ public record Part(int map, boolean scanned, List<RangeRead> ranges, List<Span> 
         for (Span span : deletions) {
             written = span.removeFrom(written);
         }
+        List<Step> puts = new ArrayList<>(steps.size());
         for (Step step : steps) {
-            byte[] value = step.value();
-            if (step.writes()) {
-                written =
-                        value == null ? written.remove(step.key()) : written.put(step.key(), new Cell(revision, value));
+            if (step.writes() && step.value() != null) {
+                puts.add(step);
+            } else if (step.writes()) {
+                written = written.remove(step.key());
             }
         }
-        return written;
+        return written.putAll(puts.toArray(new Step[0]), revision);
     }
 }

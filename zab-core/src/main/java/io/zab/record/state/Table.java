@@ -42,11 +42,13 @@ public record Table(Tree entries, long revision, long foreignRevision, long heap
     }
 
     private boolean isCurrent(Step step, long base, Chain own) {
-        Cell cell = entries.get(step.key());
         return switch (step.seen()) {
             case NOTHING -> true;
-            case ABSENT -> cell == null;
-            case PRESENT -> cell != null && (cell.revision() <= base || own.includes(cell.revision()));
+            case ABSENT -> entries.revisionOf(step.key()) == Tree.ABSENT;
+            case PRESENT -> {
+                long written = entries.revisionOf(step.key());
+                yield written != Tree.ABSENT && (written <= base || own.includes(written));
+            }
         };
     }
 

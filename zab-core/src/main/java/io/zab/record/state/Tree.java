@@ -1,5 +1,6 @@
 package io.zab.record.state;
 
+import java.util.Comparator;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * which such a state would have to encode for each lookup, and its pages carry revisions and costs that only a record has.
  */
 public final class Tree implements Iterable<Tree.Node> {
+    static final long ABSENT = -1;
+
     private static final Tree EMPTY = new Tree(Page.EMPTY);
 
     /** One entry. It keeps its whole leaf reachable. */
@@ -97,12 +100,24 @@ public final class Tree implements Iterable<Tree.Node> {
     }
 
     public @Nullable Cell get(Key key) {
+        Page leaf = leafFor(key);
+        int at = leaf.keys.search(key.bytes());
+        return at < 0 ? null : leaf.cell(at);
+    }
+
+    /** Returns a key's revision, or {@link #ABSENT}. Unlike {@link #get} it does not touch the value, which is rarely cached. */
+    long revisionOf(Key key) {
+        Page leaf = leafFor(key);
+        int at = leaf.keys.search(key.bytes());
+        return at < 0 ? ABSENT : leaf.revision(at);
+    }
+
+    private Page leafFor(Key key) {
         Page page = root;
         while (page.height > 0) {
             page = page.child(page.childFor(key.bytes()));
         }
-        int at = page.keys.search(key.bytes());
-        return at < 0 ? null : page.cell(at);
+        return page;
     }
 
     /** Returns the number of keys below {@code key}, and counts that key too if it is present and {@code inclusive}. */
@@ -182,6 +197,17 @@ public final class Tree implements Iterable<Tree.Node> {
 
     public Tree put(Key key, Cell cell) {
         return new Tree(root.put(key.bytes(), cell.value(), cell.revision()).asRoot());
+    }
+
+    /** Stores the values of steps with distinct keys, which it sorts. Keys that share a page share its copy. */
+    Tree putAll(Step[] puts, long revision) {
+        Arrays.sort(puts, Comparator.comparing(Step::key));
+        Page page = root;
+        for (int from = 0; from < puts.length; from += Page.PUTS_MAX) {
+            page = page.putAll(puts, from, Math.min(puts.length, from + Page.PUTS_MAX), revision)
+                    .asRoot();
+        }
+        return puts.length == 0 ? this : new Tree(page);
     }
 
     public Tree remove(Key key) {

@@ -23,13 +23,13 @@ public final class Views {
 
     /** Returns an instance that never changes, and that any thread may keep. */
     public static <S> S of(RecordSchema<S> schema, RecordState state, ReadObserver observer) {
-        return schema.create(componentsOf(freeze(schema, state, observer)));
+        return schema.create(freeze(schema, state, observer));
     }
 
     /** @throws IllegalArgumentException if the record's constructor replaces a map or writes to one */
     public static void requireKept(RecordSchema<?> schema) {
         try {
-            schema.requireKept(componentsOf(freeze(schema, RecordState.EMPTY, ReadObserver.NONE)));
+            schema.requireKept(freeze(schema, RecordState.EMPTY, ReadObserver.NONE));
         } catch (UnsupportedOperationException e) {
             throw new IllegalArgumentException(
                     "A replicated record's constructor runs for each read and update, so it must change no map. "
@@ -48,23 +48,19 @@ public final class Views {
                 + " headMap or tailMap of one. Filter or convert the entries in the listener");
     }
 
-    private static List<Frozen> freeze(RecordSchema<?> schema, RecordState state, ReadObserver observer) {
-        List<Frozen> maps = new ArrayList<>();
-        for (int map = 0; map < schema.maps().size(); map++) {
-            maps.add(new Frozen(map, schema.maps().get(map), state.table(map).entries(), observer));
-        }
-        return maps;
-    }
-
-    static Object[] componentsOf(List<? extends Entries> maps) {
-        Object[] components = new Object[maps.size()];
+    private static Object[] freeze(RecordSchema<?> schema, RecordState state, ReadObserver observer) {
+        Object[] components = new Object[schema.maps().size()];
         for (int map = 0; map < components.length; map++) {
-            Entries entries = maps.get(map);
-            MapView view = entries.codec().isSorted()
-                    ? new SortedMapView(entries, Range.ALL, false)
-                    : new MapView(entries, Range.ALL, false);
-            components[map] = entries.codec().isSet() ? view.keySet() : view;
+            components[map] = componentOf(
+                    new Frozen(map, schema.maps().get(map), state.table(map).entries(), observer));
         }
         return components;
+    }
+
+    static Object componentOf(Entries entries) {
+        MapView view = entries.codec().isSorted()
+                ? new SortedMapView(entries, Range.ALL, false)
+                : new MapView(entries, Range.ALL, false);
+        return entries.codec().isSet() ? view.keySet() : view;
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.record.view;
 
+import java.util.Arrays;
 import io.zab.PayloadTooLargeException;
 import io.zab.codec.KeptHeap;
 import io.zab.codec.RecordSchema;
@@ -49,8 +50,10 @@ public final class Workspace<S> {
 
     /** Runs the function once, and passes on what it throws. */
     public @Nullable Object run(Function<? super S, ? extends @Nullable Object> function) {
+        Object[] components = new Object[all.size()];
+        Arrays.setAll(components, map -> Views.componentOf(all.get(map)));
         try {
-            return function.apply(schema.create(Views.componentsOf(all)));
+            return function.apply(schema.create(components));
         } finally {
             for (Draft draft : all) {
                 if (draft.close()) {

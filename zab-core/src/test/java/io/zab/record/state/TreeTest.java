@@ -1,5 +1,8 @@
 package io.zab.record.state;
 
+import java.util.stream.IntStream;
+import java.util.HashMap;
+import java.util.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,6 +38,8 @@ class TreeTest {
         NUMBERS,
         /** The empty key, keys that are prefixes of others, and bytes of both signs. */
         PREFIXES,
+        /** The same, around the lengths that are compared as words. */
+        WORDS,
         LONG_SHARED_PREFIX,
         AROUND_THE_PACKED_LIMIT,
         FEW_LONG;
@@ -50,6 +55,10 @@ class TreeTest {
                                 bits[at] = (byte) -(((number + 1) >> at) & 1);
                             }
                             yield bits;
+                        }
+                        case WORDS -> {
+                            byte[] bits = PREFIXES.key(number).bytes();
+                            yield ByteBuffer.allocate(6 + bits.length).put(6, bits).array();
                         }
                         case LONG_SHARED_PREFIX ->
                             ByteBuffer.allocate(204).put(200, digits).array();
@@ -74,9 +83,19 @@ class TreeTest {
         for (int round = 0; round < 40; round++) {
             int next = random.nextInt(6_000);
             int stride = random.nextInt(3) - 1;
+            Map<Key, Step> command = random.nextBoolean() ? new HashMap<>() : null;
             for (int left = 1 << random.nextInt(13); left > 0; left--) {
                 next = stride == 0 ? random.nextInt(6_000) : Math.floorMod(next + stride, 6_000);
-                change(shape.key(next), random.nextInt(10) < (round % 20 < 12 ? 9 : 1));
+                Key key = shape.key(next);
+                boolean put = random.nextInt(10) < (round % 20 < 12 ? 9 : 1);
+                if (command == null) {
+                    change(key, put);
+                } else {
+                    command.put(key, new Step(key, Step.Seen.NOTHING, true, put ? newValue() : null));
+                }
+            }
+            if (command != null) {
+                apply(command.values(), random.nextInt(4) == 0 ? 0 : ++revision);
             }
             if (random.nextInt(3) == 0) {
                 int from = random.nextInt(model.size() + 1);
@@ -113,6 +132,33 @@ class TreeTest {
         }
         assertThat(tree).isEmpty();
         assertThat(tree.heapBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 24, 25, 65, 511, 512, 513, 3_000})
+    void storesACommandsKeysInEachGapAndOverOlderOnes(int count) {
+        for (int size : List.of(0, 16, 40, 700)) {
+            for (int first : List.of(0, 5_001, 50_000_000)) {
+                model.clear();
+                tree = Tree.empty();
+                apply(puts(5_000, size, 5_000), ++revision);
+                Version before = new Version(tree, new TreeMap<>(model));
+                apply(puts(first, count, 1), ++revision);
+                check(new Version(tree, model));
+                apply(puts(first, count, 1), 0);
+                check(new Version(tree, model));
+                check(before);
+            }
+        }
+    }
+
+    /** The keys are as long as packed ones can be. */
+    private static List<Step> puts(int first, int count, int stride) {
+        return IntStream.range(0, count)
+                .mapToObj(at -> Shape.NUMBERS.key(first + at * stride).bytes())
+                .map(key -> new Key(Arrays.copyOf(key, PackedKeys.PACKED_BYTES_MAX)))
+                .map(key -> new Step(key, Step.Seen.NOTHING, true, VALUE))
+                .toList();
     }
 
     @Test
@@ -158,15 +204,24 @@ class TreeTest {
     private void change(Key key, boolean put) {
         if (put) {
             // A draft's tree also gets cells that are older than those that they replace.
-            Cell cell = new Cell(
-                    random.nextInt(8) == 0 ? 0 : ++revision,
-                    random.nextInt(500) == 0 ? LARGE_VALUE : new byte[random.nextInt(4)]);
+            Cell cell = new Cell(random.nextInt(8) == 0 ? 0 : ++revision, newValue());
             model.put(key, cell);
             tree = tree.put(key, cell);
         } else {
             model.remove(key);
             tree = tree.remove(key);
         }
+    }
+
+    private byte[] newValue() {
+        return random.nextInt(500) == 0 ? LARGE_VALUE : new byte[random.nextInt(4)];
+    }
+
+    private void apply(Collection<Step> steps, long written) {
+        for (Step step : steps) {
+            model.compute(step.key(), (_, _) -> step.value() == null ? null : new Cell(written, step.value()));
+        }
+        tree = Part.ofKeys(0, steps).applyTo(tree, written);
     }
 
     private void removeRange(int from, int to) {
@@ -264,6 +319,7 @@ class TreeTest {
             Key key = shape.key(random.nextInt(6_001));
             int at = Collections.binarySearch(keys, key);
             assertEquals(model.get(key), tree.get(key));
+            assertEquals(at < 0 ? Tree.ABSENT : model.get(key).revision(), tree.revisionOf(key));
             assertEquals(at < 0 ? ~at : at, tree.countBelow(key, false));
             assertEquals(at < 0 ? ~at : at + 1, tree.countBelow(key, true));
         }

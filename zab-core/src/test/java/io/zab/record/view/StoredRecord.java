@@ -64,9 +64,10 @@ final class StoredRecord<S> implements Source {
     }
 
     S read() {
-        return schema.create(Views.componentsOf(IntStream.range(0, maps.size())
+        return schema.create(IntStream.range(0, maps.size())
                 .mapToObj(map -> new Frozen(map, schema.maps().get(map), maps.get(map), ReadObserver.NONE))
-                .toList()));
+                .map(Views::componentOf)
+                .toArray());
     }
 
     @Override

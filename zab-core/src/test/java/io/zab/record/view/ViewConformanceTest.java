@@ -148,6 +148,6 @@ class ViewConformanceTest {
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <T> T viewOf(Entries entries) {
-        return (T) Views.componentsOf(List.of(entries))[0];
+        return (T) Views.componentOf(entries);
     }
 }
