@@ -219,8 +219,9 @@ class ArchitectureTest {
             check(
                     own,
                     dependOnlyOn(
-                            allowed + ", the codecs, the collections, the heap estimates, io.zab and pure JDK types",
+                            allowed + ", the codecs, the collections, the heap estimates, Invariant, io.zab and pure JDK types",
                             type -> allowed.contains(packageOf(type))
+                                    || type.getName().equals(PROTOCOL + ".Invariant")
                                     || isIn(type, CODEC, COLLECT, HEAP, API)
                                     || isPureJdkType(type)));
             check(own, makeNoCallThat("reads a clock", ArchitectureRules::readsClock));

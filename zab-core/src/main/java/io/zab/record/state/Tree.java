@@ -1,6 +1,5 @@
 package io.zab.record.state;
 
-import java.util.Comparator;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -201,7 +200,7 @@ public final class Tree implements Iterable<Tree.Node> {
 
     /** Stores the values of steps with distinct keys, which it sorts. Keys that share a page share its copy. */
     Tree putAll(Step[] puts, long revision) {
-        Arrays.sort(puts, Comparator.comparing(Step::key));
+        Arrays.sort(puts, (first, second) -> first.key().compareTo(second.key()));
         Page page = root;
         for (int from = 0; from < puts.length; from += Page.PUTS_MAX) {
             page = page.putAll(puts, from, Math.min(puts.length, from + Page.PUTS_MAX), revision)

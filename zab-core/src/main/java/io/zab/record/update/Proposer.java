@@ -1,5 +1,6 @@
 package io.zab.record.update;
 
+import io.zab.protocol.Invariant;
 import io.zab.NotAppliedException;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Chain;
@@ -18,8 +19,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one node's updates in their order, proposes their effects, and runs them again if they lose. One thread uses it.
  *
- * <p>A batch does not wait for the commands in flight. It runs on their writes, and then wins only if they all do. A batch
- * without writes needs no command: a read barrier confirms it.
+ * <p>It is this loop, cut at each wait:
+ *
+ * <pre>
+ * do {
+ *     batch = the functions' reads and writes on the latest state    // fill
+ *     won = batch has writes ? the log's verdict on it               // send, then onWon or onLost
+ *             : its reads still hold after a read barrier            // onBarrier
+ * } while (!won);                                                    // giveBack
+ * answer the callers
+ * </pre>
+ *
+ * <p>A batch does not wait for the commands in flight. It runs on their writes, and then wins only if they all do. The {@link Phase}
+ * says when it may.
  *
  * <p><b>Invariants:</b> every run sees a state that some serial order has, even if it will lose. A caller learns an outcome only
  * once the log or a barrier has confirmed what its run read. A function runs again only if the writes of its last run, and those
@@ -42,6 +54,9 @@ public final class Proposer<S> {
             "Not applied: the update changed nothing, but this node could not confirm what"
                     + " it read, and later updates may have been applied. Retrying is safe";
 
+    /** @param covered how many of the batch's runs preceded the barrier */
+    private record Barrier<S>(Batch<S> batch, int covered) {}
+
     private final RecordSchema<S> schema;
     private final Driver<S> driver;
     private final int self;
@@ -57,23 +72,13 @@ public final class Proposer<S> {
     private final List<Run<S>> parked = new ArrayList<>();
     private final List<Attempt<S>> inFlight = new ArrayList<>();
 
-    /** A batch without writes that waits for its barrier. Later updates join it, which keeps their order. */
-    private @Nullable Batch<S> reading;
+    private Phase phase = Phase.PIPELINING;
 
-    /** How many of its runs preceded that barrier. */
-    private int covered;
+    /** Present exactly while the phase is {@link Phase#READING}. */
+    private @Nullable Barrier<S> barrier;
 
     private long nextId;
     private long roundTripNanos;
-
-    /** Set while no new command can build on those in flight. */
-    private boolean draining;
-
-    /**
-     * Set from a loss until the node wins or has nothing to send. It then has one command in flight at a time, even if its turn has
-     * expired: a slow function that ran behind each attempt would make it miss each turn.
-     */
-    private boolean lost;
 
     /** @param firstId a random number, so that no command builds on one of an earlier process */
     public Proposer(RecordSchema<S> schema, Driver<S> driver, int self, long firstId) {
@@ -93,39 +98,61 @@ public final class Proposer<S> {
      */
     public long advance(RecordState head) {
         unpark();
-        draining &= !inFlight.isEmpty();
+        if (phase == Phase.DRAINING && inFlight.isEmpty()) {
+            enter(Phase.PIPELINING);
+        }
         if (!hasCapacity()) {
             return IDLE;
         }
-        long wait = lost ? turnWait.remainingNanos(head.turns(), driver.nanoTime()) : 0;
+        long wait = awaitsTurn() ? turnWait.remainingNanos(head.turns(), driver.nanoTime()) : 0;
         if (wait > 0) {
             return wait;
         }
         // A node in the queue always sends a command, because its reservation would otherwise last a whole turn.
-        boolean queued = lost && head.turns().contains(self);
+        boolean queued = awaitsTurn() && head.turns().contains(self);
         Overlay unapplied = unapplied(head);
         if (unapplied == null) {
             return IDLE;
         }
-        Batch<S> batch = reading != null ? reading : new Batch<>(unapplied, driver.isFormat2Active());
+        Batch<S> batch = barrier != null ? barrier.batch : new Batch<>(unapplied, driver.isFormat2Active());
         boolean ran = fill(batch);
         if (queued || batch.writes() || (!inFlight.isEmpty() && !batch.runs.isEmpty())) {
-            reading = null;
+            leave(Phase.READING, Phase.PIPELINING);
             send(batch, queued);
             return 0;
         }
-        endLoss();
-        if (reading == null && !batch.runs.isEmpty()) {
-            reading = batch;
-            covered = batch.runs.size();
+        leave(Phase.RETRYING, Phase.PIPELINING);
+        if (phase == Phase.PIPELINING && !batch.runs.isEmpty()) {
+            enter(Phase.READING);
+            barrier = new Barrier<>(batch, batch.runs.size());
             driver.readBarrier(batch, latestDeadline(batch.runs));
         }
         return ran ? 0 : IDLE;
     }
 
+    private void enter(Phase next) {
+        Invariant.check(phase.mayBecome(next), "a record's proposer went from %s to %s", phase, next);
+        Invariant.check(
+                inFlight.isEmpty() || next == Phase.DRAINING || next == Phase.RETRYING,
+                "a record's proposer began %s with commands in flight",
+                next);
+        phase = next;
+        barrier = null;
+        if (next != Phase.RETRYING) {
+            renewal.end();
+        }
+    }
+
+    /** Does nothing in another phase. */
+    private void leave(Phase old, Phase next) {
+        if (phase == old) {
+            enter(next);
+        }
+    }
+
     /** Returns whether a new state can give it work. */
     public boolean awaitsTurn() {
-        return lost;
+        return phase == Phase.RETRYING;
     }
 
     /** Returns whether it holds updates that are to run again. */
@@ -149,7 +176,7 @@ public final class Proposer<S> {
             bytes += attempt.command().length;
         }
         return inFlight.isEmpty()
-                || (!draining && !lost && inFlight.size() < Chain.LENGTH_MAX && bytes < driver.payloadBytesMax());
+                || (phase == Phase.PIPELINING && inFlight.size() < Chain.LENGTH_MAX && bytes < driver.payloadBytesMax());
     }
 
     /**
@@ -227,6 +254,10 @@ public final class Proposer<S> {
                 return;
             }
         }
+        Invariant.check(
+                phase == Phase.PIPELINING || (phase == Phase.RETRYING && inFlight.isEmpty()),
+                "a record's proposer sent a command while %s",
+                phase);
         long now = driver.nanoTime();
         long deadline = runs.isEmpty() ? now + ROUND_TRIP_NANOS_MAX : latestDeadline(runs);
         long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(2 * (batch.runNanos + roundTripNanos), deadline - now));
@@ -248,11 +279,6 @@ public final class Proposer<S> {
         return renewal;
     }
 
-    private void endLoss() {
-        lost = false;
-        renewal.end();
-    }
-
     private long latestDeadline(List<Run<S>> runs) {
         long latest = runs.getFirst().update().deadlineNanos();
         for (Run<S> run : runs) {
@@ -267,7 +293,7 @@ public final class Proposer<S> {
     public void onWon(Attempt<S> attempt, long tookNanos) {
         roundTripNanos = Math.min(tookNanos, ROUND_TRIP_NANOS_MAX);
         if (inFlight.remove(attempt)) {
-            endLoss();
+            leave(Phase.RETRYING, Phase.DRAINING);
             park(attempt.runs());
         }
     }
@@ -276,7 +302,7 @@ public final class Proposer<S> {
     public void onLost(Attempt<S> attempt, long tookNanos) {
         roundTripNanos = Math.min(tookNanos, ROUND_TRIP_NANOS_MAX);
         if (abandonFrom(attempt)) {
-            lost = true;
+            enter(Phase.RETRYING);
             if (attempt.turnNanos / MILLISECOND > attempt.patch.turnMillis() && driver.isFormat2Active()) {
                 renewal.begin(attempt.turnNanos);
             } else {
@@ -289,7 +315,7 @@ public final class Proposer<S> {
     /** Reports that the command was not applied, and never will be. */
     public void onNotApplied(Attempt<S> attempt, Throwable failure) {
         if (abandonFrom(attempt)) {
-            endLoss();
+            enter(Phase.DRAINING);
             driver.fail(updatesOf(attempt.runs()), failure);
         }
     }
@@ -297,8 +323,7 @@ public final class Proposer<S> {
     /** Reports that the command may have won, or may still win. Each later one then needs its own verdict. */
     public void onUnknown(Attempt<S> attempt, Throwable failure) {
         if (inFlight.remove(attempt)) {
-            draining = true;
-            endLoss();
+            enter(Phase.DRAINING);
             // An update without writes may run again only if no later one can have taken effect.
             List<Run<S>> runs = attempt.runs();
             int ended = runs.size();
@@ -326,7 +351,6 @@ public final class Proposer<S> {
             giveBack(inFlight.removeLast().runs());
         }
         inFlight.removeLast();
-        draining = true;
         return true;
     }
 
@@ -336,11 +360,12 @@ public final class Proposer<S> {
      * @param head this node's applied state, read after the barrier has completed
      */
     public void onBarrier(Object token, RecordState head, @Nullable Throwable failure) {
-        Batch<S> batch = reading;
-        if (batch == null || !batch.equals(token)) {
+        if (barrier == null || !barrier.batch.equals(token)) {
             return; // A command has carried its runs.
         }
-        reading = null;
+        Batch<S> batch = barrier.batch;
+        int covered = barrier.covered;
+        enter(Phase.PIPELINING);
         List<Run<S>> before = batch.runs.subList(0, covered);
         giveBack(batch.runs.subList(covered, batch.runs.size()));
         if (failure != null) {
