@@ -13,7 +13,7 @@ import org.eclipse.jetty.util.IteratingCallback;
  */
 final class BodyWriter extends IteratingCallback {
     /** A client that keeps up would otherwise hold a thread for a whole export, and a few would starve the probes. */
-    private static final int BYTES_PER_TURN = 2 << 20;
+    private static final int BYTES_PER_TURN = 512 << 10;
 
     private final Response response;
     private final Iterator<byte[]> parts;

@@ -1,5 +1,7 @@
 package io.zab.http.internal.records;
 
+import java.util.function.Supplier;
+import java.util.concurrent.locks.LockSupport;
 import io.zab.http.internal.http.Response;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,12 +21,15 @@ final class ExportBody implements Response.Body, Iterator<byte[]> {
     private final Iterator<byte[]> lines;
     private final LongSupplier nanos;
     private final long startNanos;
+    private final ExportPace pace;
     private long sentBytes;
 
-    ExportBody(Iterator<byte[]> lines, LongSupplier nanos) {
+    /** @param applied see {@link ExportPace} */
+    ExportBody(Iterator<byte[]> lines, LongSupplier nanos, Supplier<?> applied) {
         this.lines = lines;
         this.nanos = nanos;
         this.startNanos = nanos.getAsLong();
+        this.pace = new ExportPace(applied, startNanos);
     }
 
     @Override
@@ -51,12 +56,14 @@ final class ExportBody implements Response.Body, Iterator<byte[]> {
 
     @Override
     public byte[] next() {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - startNanos);
+        long began = nanos.getAsLong();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(began - startNanos);
         if (seconds > GRACE_SECONDS + sentBytes / BYTES_PER_SECOND_MIN) {
             throw new UncheckedIOException(new IOException("the client reads the export too slowly"));
         }
         byte[] part = lines.next();
         sentBytes += part.length;
+        LockSupport.parkNanos(this, pace.restNanos(began, nanos.getAsLong()));
         return part;
     }
 }

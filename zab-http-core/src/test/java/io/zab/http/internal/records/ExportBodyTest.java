@@ -13,7 +13,7 @@ class ExportBodyTest {
 
     private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5);
     private final ExportBody body =
-            new ExportBody(Collections.nCopies(PARTS, new byte[32 << 10]).iterator(), nanos::get);
+            new ExportBody(Collections.nCopies(PARTS, new byte[32 << 10]).iterator(), nanos::get, () -> 0);
 
     private int readAll(int secondsPerPart) {
         int parts = 0;
