@@ -219,7 +219,8 @@ class ArchitectureTest {
             check(
                     own,
                     dependOnlyOn(
-                            allowed + ", the codecs, the collections, the heap estimates, Invariant, io.zab and pure JDK types",
+                            allowed
+                                    + ", the codecs, the collections, the heap estimates, Invariant, io.zab and pure JDK types",
                             type -> allowed.contains(packageOf(type))
                                     || type.getName().equals(PROTOCOL + ".Invariant")
                                     || isIn(type, CODEC, COLLECT, HEAP, API)

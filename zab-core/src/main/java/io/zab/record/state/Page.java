@@ -1,7 +1,7 @@
 package io.zab.record.state;
 
-import java.util.Objects;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * A leaf or a branch of a {@link Tree}: a row of items, each with a key and a number, and the totals of all entries below.

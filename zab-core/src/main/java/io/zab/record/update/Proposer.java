@@ -1,8 +1,8 @@
 package io.zab.record.update;
 
-import io.zab.protocol.Invariant;
 import io.zab.NotAppliedException;
 import io.zab.codec.RecordSchema;
+import io.zab.protocol.Invariant;
 import io.zab.record.state.Chain;
 import io.zab.record.state.Patch;
 import io.zab.record.state.PatchFormat;
@@ -176,7 +176,9 @@ public final class Proposer<S> {
             bytes += attempt.command().length;
         }
         return inFlight.isEmpty()
-                || (phase == Phase.PIPELINING && inFlight.size() < Chain.LENGTH_MAX && bytes < driver.payloadBytesMax());
+                || (phase == Phase.PIPELINING
+                        && inFlight.size() < Chain.LENGTH_MAX
+                        && bytes < driver.payloadBytesMax());
     }
 
     /**

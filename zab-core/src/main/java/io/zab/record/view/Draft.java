@@ -7,16 +7,12 @@ import io.zab.record.state.Key;
 import io.zab.record.state.Part;
 import io.zab.record.state.RangeLog;
 import io.zab.record.state.Span;
-import io.zab.record.state.Step;
 import io.zab.record.state.Step.Seen;
 import io.zab.record.state.Tree;
 import io.zab.record.view.RemovedEntries.Removal;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,27 +50,6 @@ final class Draft implements Entries {
     private static final int SHORT_RANGE = 256;
 
     private static final int TINY_DELETIONS_MAX = 64;
-
-    /** A key that the function has used. */
-    private static final class Slot {
-        final Seen seen;
-
-        /** The value that a write would replace, unless its range has been deleted since. */
-        final byte @Nullable [] stored;
-
-        /** Null if the key is absent, or its stored value is not kept. */
-        @Nullable
-        Object value;
-
-        boolean present;
-        boolean put;
-
-        Slot(Seen seen, byte @Nullable [] stored) {
-            this.seen = seen;
-            this.stored = stored;
-            this.present = stored != null;
-        }
-    }
 
     private final int map;
     private final MapCodec codec;
@@ -455,64 +430,15 @@ final class Draft implements Entries {
 
     /** Returns what a function that has failed has read. */
     synchronized Part reads() {
-        List<Step> steps = new ArrayList<>();
-        slots.forEach((key, slot) -> addRead(key, slot, steps));
-        return partOf(List.of(), steps);
+        return noted().reads();
     }
 
-    /** Encodes the writes. A value with the same bytes as before is only a read. */
+    /** Returns what the function has read and written. */
     synchronized Part effects(WriteLimits limits) {
-        if (ranges != null && source.hasRanges() && slots.size() >= RemovedRuns.LENGTH_MIN) {
-            RemovedRuns.delete(removedKeys(), source.entries(map), ranges.log());
-        }
-        List<Step> steps = new ArrayList<>();
-        slots.forEach((key, slot) -> {
-            Object value = slot.value;
-            byte[] stored = isDeleted(key) ? null : slot.stored;
-            byte[] bytes = slot.present ? stored : null;
-            if (value != null && slot.put) {
-                bytes = limits.encode(codec, value, stored);
-            } else if (value != null && bytes != null && codec.hasMutableValues()) {
-                bytes = limits.encodeIfChanged(codec, value, bytes);
-            }
-            if (Arrays.equals(bytes, stored)) {
-                addRead(key, slot, steps);
-            } else {
-                steps.add(limits.admit(codec, new Step(key, slot.seen, true, bytes), value));
-            }
-        });
-        return partOf(ranges == null ? List.of() : ranges.log().deletions(), steps);
+        return noted().encode(limits);
     }
 
-    /** Returns the stored keys that the function has removed one by one, in ascending order. */
-    private List<Key> removedKeys() {
-        return slots.entrySet().stream()
-                .filter(entry -> !entry.getValue().present && entry.getValue().stored != null)
-                .map(Map.Entry::getKey)
-                .filter(key -> !isDeleted(key))
-                .sorted()
-                .toList();
-    }
-
-    private boolean isScanned() {
-        return ranges != null
-                && (source.hasRanges() ? ranges.log().isScanned() : ranges.log().hasReads());
-    }
-
-    private Part partOf(List<Span> deletions, List<Step> steps) {
-        boolean scanned = isScanned();
-        return new Part(
-                map,
-                scanned,
-                ranges == null || scanned ? List.of() : ranges.log().reads(),
-                deletions,
-                steps);
-    }
-
-    private void addRead(Key key, Slot slot, List<Step> steps) {
-        boolean covered = ranges != null && (isScanned() || ranges.log().readAround(key) != null);
-        if (!covered && slot.seen != Seen.NOTHING) {
-            steps.add(Step.read(key, slot.seen));
-        }
+    private DraftEffects noted() {
+        return new DraftEffects(map, codec, source, slots, ranges == null ? null : ranges.log());
     }
 }

@@ -4,8 +4,6 @@ import io.zab.codec.RecordSchema;
 import io.zab.record.state.Key;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.Span;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;

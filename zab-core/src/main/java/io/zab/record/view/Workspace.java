@@ -1,11 +1,11 @@
 package io.zab.record.view;
 
-import java.util.Arrays;
 import io.zab.PayloadTooLargeException;
 import io.zab.codec.KeptHeap;
 import io.zab.codec.RecordSchema;
 import io.zab.record.state.Part;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,5 @@
 package io.zab.record.state;
 
-import java.util.stream.IntStream;
-import java.util.HashMap;
-import java.util.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +9,9 @@ import io.zab.record.state.Tree.Difference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -23,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -58,7 +58,9 @@ class TreeTest {
                         }
                         case WORDS -> {
                             byte[] bits = PREFIXES.key(number).bytes();
-                            yield ByteBuffer.allocate(6 + bits.length).put(6, bits).array();
+                            yield ByteBuffer.allocate(6 + bits.length)
+                                    .put(6, bits)
+                                    .array();
                         }
                         case LONG_SHARED_PREFIX ->
                             ByteBuffer.allocate(204).put(200, digits).array();
