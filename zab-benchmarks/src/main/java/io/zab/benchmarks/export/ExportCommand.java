@@ -56,7 +56,9 @@ public final class ExportCommand extends Subcommand {
     private Path directory = Path.of("target", "benchmark-data");
 
     private final MarkdownTable table = new MarkdownTable(
-            2, "Entries | System | Import, entries/s | Export, entries/s | Page, ms | Write p99, ms | During exports");
+            2,
+            "Entries | System | First import, entries/s | Later imports | Export, entries/s | Page, ms"
+                    + " | Write p99, ms | During exports");
 
     @Override
     protected int run(CommandLine commandLine) {
@@ -93,10 +95,16 @@ public final class ExportCommand extends Subcommand {
         try (ZabEntries zab = new ZabEntries(serverJar, folder)) {
             zab.start(jvmOptions);
             time(zab.command("export"), exported);
-            double importSeconds = time(zab.command("import").redirectInput(lines.toFile()), folder.resolve("log"));
-            double exportSeconds = time(zab.command("export"), exported);
-            if (Files.mismatch(lines, exported) >= 0) {
-                throw new IOException("The export differs from the import");
+            double firstSeconds = time(zab.command("import").redirectInput(lines.toFile()), folder.resolve("log"));
+            List<Double> importSeconds = new ArrayList<>();
+            List<Double> exportSeconds = new ArrayList<>();
+            for (int done = 0; done < TURNS; done++) {
+                zab.clear();
+                importSeconds.add(time(zab.command("import").redirectInput(lines.toFile()), folder.resolve("log")));
+                exportSeconds.add(time(zab.command("export"), exported));
+                if (Files.mismatch(lines, exported) >= 0) {
+                    throw new IOException("The export differs from the import");
+                }
             }
             double pageMillis = zab.pageMillis(entries);
             Histogram alone = new Histogram(3);
@@ -109,8 +117,9 @@ public final class ExportCommand extends Subcommand {
             return row(
                     entries,
                     "zab",
-                    entries / importSeconds,
-                    entries / exportSeconds,
+                    entries / firstSeconds,
+                    entries / Figures.median(importSeconds, Double::doubleValue),
+                    entries / Figures.median(exportSeconds, Double::doubleValue),
                     pageMillis,
                     alone.getValueAtPercentile(99) / 1e6,
                     beside.getValueAtPercentile(99) / 1e6);
@@ -139,7 +148,7 @@ public final class ExportCommand extends Subcommand {
                     throw new IOException("etcdctl has not printed each key and value");
                 }
             }
-            return row(entries, "etcd", entries / importSeconds, entries / exportSeconds);
+            return row(entries, "etcd", entries / importSeconds, Double.NaN, entries / exportSeconds);
         }
     }
 
@@ -168,8 +177,8 @@ public final class ExportCommand extends Subcommand {
     }
 
     private static String[] row(int entries, String system, double... figures) {
-        Stream<String> cells =
-                IntStream.range(0, 5).mapToObj(at -> at < figures.length ? Figures.number(figures[at]) : "");
+        Stream<String> cells = IntStream.range(0, 6)
+                .mapToObj(at -> at < figures.length && !Double.isNaN(figures[at]) ? Figures.number(figures[at]) : "");
         return Stream.concat(Stream.of(String.format(Locale.ROOT, "%,d", entries), system), cells)
                 .toArray(String[]::new);
     }

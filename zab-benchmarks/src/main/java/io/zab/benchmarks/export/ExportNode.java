@@ -16,6 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class ExportNode {
     static final int WRITES_PER_SECOND = 500;
 
+    /** The request to delete all tenants. */
+    static final String CLEAR = "clear";
+
     enum Plan {
         FREE,
         PAID
@@ -39,7 +42,13 @@ public final class ExportNode {
         try (var _ = Zab.start(properties, node -> node.mount(metering.mount()))) {
             ChildJvm.reply("started");
             while (true) {
-                ChildJvm.reply(String.join(" ", write(metering, Long.parseLong(requests.take()))));
+                String request = requests.take();
+                if (request.equals(CLEAR)) {
+                    metering.execute(all -> all.tenants().clear()).join();
+                    ChildJvm.reply("cleared");
+                } else {
+                    ChildJvm.reply(String.join(" ", write(metering, Long.parseLong(request))));
+                }
             }
         }
     }

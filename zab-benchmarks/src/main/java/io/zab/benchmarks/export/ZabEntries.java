@@ -122,6 +122,11 @@ final class ZabEntries implements AutoCloseable {
         return times.getValueAtPercentile(50) / 1e6;
     }
 
+    void clear() throws Exception {
+        nodes.getFirst().send(ExportNode.CLEAR);
+        nodes.getFirst().receive(Waits.LIMIT);
+    }
+
     void write(Duration time, Histogram times) throws Exception {
         nodes.getFirst().send(String.valueOf(time.toMillis()));
         Stream.of(nodes.getFirst().receive(Waits.LIMIT.plus(time)).split(" "))

@@ -30,6 +30,6 @@ class ExportCommandTest {
                         "--dir=target/smoke-export");
 
         assertThat(status).isZero();
-        assertThat(out.toString()).containsPattern("\\| 2,500 \\| zab( \\| [\\d.,]+){5} \\|");
+        assertThat(out.toString()).containsPattern("\\| 2,500 \\| zab( \\| [\\d.,]+){6} \\|");
     }
 }

@@ -1,14 +1,14 @@
 package io.zab.http.internal.records;
 
-import java.util.function.Supplier;
-import java.util.concurrent.locks.LockSupport;
 import io.zab.http.internal.http.Response;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The response of an export. Its state stays in the heap until it ends, so it ends for a client that only trickles. The server's

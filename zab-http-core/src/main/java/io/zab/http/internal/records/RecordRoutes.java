@@ -204,7 +204,10 @@ public final class RecordRoutes implements RouteTable {
                         200,
                         "application/x-ndjson",
                         Map.of(),
-                        new ExportBody(new ExportLines(image, maps, prefix), System::nanoTime, () -> call.node.status().appliedZxid())));
+                        new ExportBody(
+                                new ExportLines(image, maps, prefix),
+                                System::nanoTime,
+                                () -> call.node.status().appliedZxid())));
     }
 
     // ---- Writes
