@@ -89,13 +89,18 @@ final class PackedKeys {
 
     /** Most keys fit into two words, which take less time to compare than the JDK's vector loop takes to begin. */
     private int comparePacked(int start, int end, byte[] other, int from, int to) {
-        int lastWord = Math.min(end - start, to - from) - Long.BYTES;
-        if (lastWord < 0 || lastWord > Long.BYTES) {
+        int shared = Math.min(end - start, to - from);
+        int order = 0;
+        if (shared > 2 * Long.BYTES) {
             return Arrays.compareUnsigned(bytes, start, end, other, from, to);
-        }
-        int order = Long.compareUnsigned(wordOf(bytes, start), wordOf(other, from));
-        if (order == 0) {
-            order = Long.compareUnsigned(wordOf(bytes, start + lastWord), wordOf(other, from + lastWord));
+        } else if (shared < Long.BYTES) {
+            for (int at = 0; at < shared && order == 0; at++) {
+                order = Byte.compareUnsigned(bytes[start + at], other[from + at]);
+            }
+        } else {
+            int last = shared - Long.BYTES;
+            order = Long.compareUnsigned(wordOf(bytes, start), wordOf(other, from));
+            order = order != 0 ? order : Long.compareUnsigned(wordOf(bytes, start + last), wordOf(other, from + last));
         }
         return order != 0 ? order : (end - start) - (to - from);
     }
