@@ -99,7 +99,7 @@ class ContinuousCommandsTest {
         String zxid = plan.replaceFirst("(?s).*--accept-loss-after (\\S+).*", "$1");
         assertThat(plan).contains("The files lead to " + zxid + " (2");
         assertThat(expect(1, restore(folder, "--accept-loss-after", zxid)).err())
-                .contains("Not restored");
+                .contains("Not restored", "as with --at " + zxid);
 
         expect(0, restore(folder, "--at", beforeMistake, "--accept-loss-after", zxid, "--epoch-above", 1 << 27));
 
