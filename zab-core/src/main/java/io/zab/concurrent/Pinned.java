@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * therefore be pinned for every lock that the action takes. On any thread, the action's log lines are queued.
  */
 public final class Pinned {
-    /** The JVM cannot unmount a thread whose stack it is walking. {@code PinnedTest} checks that. */
+    /** The JVM cannot unmount a thread whose stack it is walking. No specification promises that, so {@link PinProbe} checks it. */
     private static final StackWalker WALKER = StackWalker.getInstance(Set.of(StackWalker.Option.DROP_METHOD_INFO), 1);
 
     /** An action with a result. */
@@ -40,11 +40,15 @@ public final class Pinned {
     private Pinned() {}
 
     /** Runs the action on the calling thread, which is not unmounted meanwhile. */
-    @SuppressWarnings("unchecked") // The walker passes on a checked exception too, and this method declares it.
     public static <T, E extends Exception> T call(Call<T, E> action) throws E {
-        return RelayedLogger.<T, E>withoutWaiting(() -> Thread.currentThread().isVirtual()
-                ? WALKER.walk(_ -> ((Call<T, RuntimeException>) action).call())
-                : action.call());
+        return RelayedLogger.<T, E>withoutWaiting(
+                () -> Thread.currentThread().isVirtual() ? callOnCarrier(action) : action.call());
+    }
+
+    @SuppressWarnings("unchecked") // The walker passes on a checked exception too, and this method declares it.
+    private static <T, E extends Exception> T callOnCarrier(Call<T, E> action) throws E {
+        PinProbe.startOnce();
+        return WALKER.walk(_ -> ((Call<T, RuntimeException>) action).call());
     }
 
     /** Like {@link #call}, without a result. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,17 @@ class PinnedTest {
         assertThat(keepsCarrierWhileWaiting(() -> Pinned.call(inside::join), () -> inside.complete(true)))
                 .isTrue();
         assertThat(keepsCarrierWhileWaiting(() -> Pinned.call(() -> outside).join(), () -> outside.complete(true)))
+                .isFalse();
+    }
+
+    @Test
+    void probeDetectsAPinWithoutEffect() {
+        assertThat(PinProbe.seesUnmount(Runnable::run, Duration.ofSeconds(30))).isTrue();
+    }
+
+    @Test
+    void probeFindsNoFaultOnThisJvm() {
+        assertThat(PinProbe.seesUnmount(action -> Pinned.run(action::run), Duration.ofMillis(100)))
                 .isFalse();
     }
 
