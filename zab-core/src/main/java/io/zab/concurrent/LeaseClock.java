@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -30,22 +31,22 @@ public final class LeaseClock {
     private final LongSupplier monotonicNanos;
     private final LongSupplier wallMillis;
     private final Supplier<OptionalLong> uptimeNanos;
-    private volatile Comparison last;
+    private final AtomicReference<Comparison> last;
 
     LeaseClock(LongSupplier monotonicNanos, LongSupplier wallMillis, Supplier<OptionalLong> uptimeNanos) {
         this.monotonicNanos = monotonicNanos;
         this.wallMillis = wallMillis;
         this.uptimeNanos = uptimeNanos;
-        this.last = measure();
+        this.last = new AtomicReference<>(measure());
     }
 
     /** Returns the nanoseconds since an arbitrary origin. It reads a file only if the wall clock has jumped. */
     public long nanoTime() {
-        Comparison known = last;
+        Comparison known = last.get();
         long wall = wallNanos();
         long now = monotonicNanos.getAsLong();
         if (Math.abs(wall - now - known.wallLead()) > TOLERANCE_NANOS) {
-            known = compare();
+            known = last.updateAndGet(this::compareWith);
             now = monotonicNanos.getAsLong();
         }
         return now + known.suspendedNanos();
@@ -55,16 +56,13 @@ public final class LeaseClock {
         return TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong());
     }
 
-    private Comparison compare() {
-        return Pinned.callLocked(this, () -> {
-            Comparison before = last;
-            Comparison now = measure();
-            long gap = now.uptimeLead().isPresent() && before.uptimeLead().isPresent()
-                    ? now.uptimeLead().getAsLong() - before.uptimeLead().getAsLong()
-                    : now.wallLead() - before.wallLead();
-            last = new Comparison(now.wallLead(), now.uptimeLead(), before.suspendedNanos() + Math.max(0, gap));
-            return last;
-        });
+    /** A thread that loses a race measures again, so each suspension counts once. */
+    private Comparison compareWith(Comparison before) {
+        Comparison now = measure();
+        long gap = now.uptimeLead().isPresent() && before.uptimeLead().isPresent()
+                ? now.uptimeLead().getAsLong() - before.uptimeLead().getAsLong()
+                : now.wallLead() - before.wallLead();
+        return new Comparison(now.wallLead(), now.uptimeLead(), before.suspendedNanos() + Math.max(0, gap));
     }
 
     /** A pause between the readings would falsify the leads, so it takes the quickest of a few attempts. */
