@@ -109,15 +109,6 @@ final class MemoryLane {
     }
 
     private static long sizeOf(Message message) {
-        if (message instanceof Message.Records records && records.batch() != null) {
-            return SMALL_MESSAGE_BYTES + (long) records.batch().lengthBytes();
-        }
-        if (message instanceof Message.Forward forward) {
-            return SMALL_MESSAGE_BYTES + (long) forward.requests().lengthBytes();
-        }
-        if (message instanceof Message.SnapshotChunk chunk) {
-            return SMALL_MESSAGE_BYTES + (long) chunk.bytes().remaining();
-        }
-        return SMALL_MESSAGE_BYTES;
+        return SMALL_MESSAGE_BYTES + (long) message.dataBytes();
     }
 }

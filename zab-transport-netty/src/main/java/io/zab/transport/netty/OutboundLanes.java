@@ -32,17 +32,7 @@ final class OutboundLanes {
 
     /** Returns the size that {@code message} adds to the queue. */
     static long weigh(Message message) {
-        if (message instanceof Message.Records records) {
-            return MESSAGE_BYTES
-                    + (records.batch() == null ? 0L : records.batch().lengthBytes());
-        }
-        if (message instanceof Message.Forward forward) {
-            return MESSAGE_BYTES + (long) forward.requests().lengthBytes();
-        }
-        if (message instanceof Message.SnapshotChunk chunk) {
-            return MESSAGE_BYTES + (long) chunk.bytes().remaining();
-        }
-        return MESSAGE_BYTES;
+        return MESSAGE_BYTES + (long) message.dataBytes();
     }
 
     void add(Message message) {
