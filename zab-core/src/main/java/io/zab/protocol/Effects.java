@@ -61,11 +61,6 @@ public interface Effects {
      */
     void transferred(TransferRequest transfer, @Nullable String reason);
 
-    /** Returns whether the request must not go to this leader, because no quorum of disks would keep it. */
-    default boolean wouldLose(PeerId leader, WriteRequest request) {
-        return false;
-    }
-
     /** Completes a {@code Peer.change}. A driver that requests changes must override this. */
     default void changed(ChangeRequest request, ChangeOutcome outcome) {}
 

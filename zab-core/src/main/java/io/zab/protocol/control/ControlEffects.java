@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,9 @@ public interface ControlEffects {
 
     /** Sets whether this node, as the leader, must leave the payload limit as it is. Until the first call, it must. */
     void holdPayloadLimit(boolean held);
+
+    /** Passes each change of these leaders to {@link io.zab.protocol.peer.Peer#refuseWritesTo}, before any later write. */
+    void refuseWritesTo(Set<PeerId> leaders);
 
     /** Stores the peer list's history before any later log record, so that a restart cannot reopen a finished edit. */
     void storeList(ListHistory.Stored list);

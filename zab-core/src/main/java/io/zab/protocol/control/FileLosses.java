@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -46,7 +47,7 @@ final class FileLosses {
     }
 
     void onLinkUp(PeerId peer, PeerStatus status) {
-        statements.remove(peer);
+        record(peer, NONE);
         if (statements.containsKey(self)) {
             links.send(peer, statementOf(self));
         }
@@ -54,7 +55,7 @@ final class FileLosses {
     }
 
     void onLinkDown(PeerId peer, PeerStatus status) {
-        statements.remove(peer);
+        record(peer, NONE);
         restate(status);
     }
 
@@ -122,10 +123,14 @@ final class FileLosses {
     }
 
     private void record(PeerId node, Note.FilesLost statement) {
+        boolean changes = statement.quorum() != losesWrites(node);
         if (statement.equals(NONE)) {
             statements.remove(node);
         } else {
             statements.put(node, statement);
+        }
+        if (changes) {
+            effects.refuseWritesTo(nodesWhere(this::losesWrites));
         }
     }
 
@@ -134,9 +139,13 @@ final class FileLosses {
     }
 
     Set<PeerId> nodesWithLosses() {
+        return nodesWhere(this::hasLost);
+    }
+
+    private Set<PeerId> nodesWhere(Predicate<PeerId> condition) {
         return statements.isEmpty()
                 ? Collections.emptySortedSet()
-                : statements.keySet().stream().filter(this::hasLost).collect(Collectors.toCollection(TreeSet::new));
+                : statements.keySet().stream().filter(condition).collect(Collectors.toCollection(TreeSet::new));
     }
 
     boolean losesWrites(PeerId leader) {

@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ class IgnoredEffects implements ControlEffects {
 
     @Override
     public void holdPayloadLimit(boolean held) {}
+
+    @Override
+    public void refuseWritesTo(Set<PeerId> leaders) {}
 
     @Override
     public void storeList(ListHistory.Stored list) {}

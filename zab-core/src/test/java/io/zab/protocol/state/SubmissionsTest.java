@@ -26,11 +26,12 @@ import io.zab.protocol.history.HistoryTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules A1 to A8 at a follower. The test acts as its leader and its application. */
+/** Rules A1 to A9 at a follower. The test acts as its leader and its application. */
 class SubmissionsTest {
     private static final Zxid INCARNATION = Zxid.of(2, 2);
     private static final long CREDIT = 1 << 20;
@@ -158,6 +159,36 @@ class SubmissionsTest {
         peer.round(1);
         assertThat(peer.numbered).containsExactly("b=2:2/1");
         assertThat(peer.marks).contains(Mark.EXPIRED_BEFORE_IT_WAS_NUMBERED);
+    }
+
+    // ---- A9
+
+    @Test
+    void refusesRequestsOnlyWhileItsOwnLeaderWouldLoseThem() {
+        serve();
+        peer.peer.refuseWritesTo(Set.of(PeerId.of(2)));
+        peer.propose("a");
+        peer.peer.refuseWritesTo(Set.of(PeerId.of(3)));
+        peer.propose("lost");
+        peer.peer.refuseWritesTo(Set.of());
+        peer.propose("b");
+        peer.round(1);
+
+        assertThat(peer.settled).containsExactly("lost " + new Outcome.NotApplied(Outcome.Cause.FILES_LOST));
+        assertThat(forwarded()).containsExactly("a/1", "b/2");
+        assertThat(peer.marks).contains(Mark.REFUSED_FOR_LOST_FILES);
+    }
+
+    @Test
+    void refusesAWaitingRequestOnceItJoinsALeaderThatWouldLoseIt() {
+        peer.peer.refuseWritesTo(Set.of(PeerId.of(3)));
+        peer.propose("lost");
+        assertThat(peer.settled).isEmpty();
+
+        serve();
+
+        assertThat(peer.settled).containsExactly("lost " + new Outcome.NotApplied(Outcome.Cause.FILES_LOST));
+        assertThat(peer.numbered).isEmpty();
     }
 
     // ---- A5

@@ -3,6 +3,7 @@ package io.zab.testkit.internal.sim;
 import io.zab.message.Message;
 import io.zab.protocol.Mark;
 import io.zab.testkit.sim.Fault;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,11 @@ record FaultTrigger(Enum<?> at, int percent, @Nullable Beginning beginning) {
     /** A smaller cluster has no quorum without both the leader and the learner being promoted. */
     private static final int PEERS_TO_PROMOTE_WITHOUT_THE_LEADER = 5;
 
+    /** Most runs have no {@link LostFilesFault}, so they would never reach a trigger at its mark. */
+    private static final Mark[] MARKS = Arrays.stream(Mark.values())
+            .filter(mark -> mark != Mark.REFUSED_FOR_LOST_FILES)
+            .toArray(Mark[]::new);
+
     /** Chooses a trigger in half of the runs. Half of those triggers start a {@link Beginning}. */
     static @Nullable FaultTrigger choose(SplittableRandom random, int peers) {
         if (random.nextBoolean()) {
@@ -52,7 +58,7 @@ record FaultTrigger(Enum<?> at, int percent, @Nullable Beginning beginning) {
                 Beginning beginning = promotion ? Beginning.PROMOTION : any(Beginning.values(), random);
                 yield new FaultTrigger(beginning.at, percent, beginning);
             }
-            case 3 -> new FaultTrigger(any(Mark.values(), random), percent, null);
+            case 3 -> new FaultTrigger(any(MARKS, random), percent, null);
             default -> new FaultTrigger(any(MessageTrigger.values(), random), percent, null);
         };
     }

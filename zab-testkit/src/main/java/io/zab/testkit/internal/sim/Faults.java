@@ -1,10 +1,12 @@
 package io.zab.testkit.internal.sim;
 
 import io.zab.FailoverStep;
+import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.testkit.sim.Fault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ final class Faults implements FaultScheduler {
     private final NetworkFaults network;
     private final ProtocolFaults protocol;
     private final RollbackFault rollBack;
+    private final LostFilesFault lostFiles;
     private final TargetedFaults targeted;
     private final int total;
     private int timed;
@@ -40,6 +43,7 @@ final class Faults implements FaultScheduler {
         this.protocol = new ProtocolFaults(simulation, options, targets, decisionRandom);
         this.machines = new MachineFaults(simulation, options, targets, decisionRandom, protocol, this);
         this.rollBack = new RollbackFault(simulation, options, targets, decisionRandom, protocol, this);
+        this.lostFiles = new LostFilesFault(simulation, options, targets, decisionRandom, decisions);
         this.targeted =
                 new TargetedFaults(simulation, options, decisionRandom, targets, decisions, network, protocol, this);
         int sum = 0;
@@ -74,6 +78,7 @@ final class Faults implements FaultScheduler {
                 timed++;
                 rollBack.maybeCopy();
                 if (mayInject() && simulation.now() >= onlyTargetedUntil) {
+                    lostFiles.maybeInject("f" + timed);
                     inject();
                 }
                 scheduleNext();
@@ -84,6 +89,11 @@ final class Faults implements FaultScheduler {
     /** Whether faults are still being injected. */
     boolean areOn() {
         return on;
+    }
+
+    /** Returns the leaders whose writes the peers must refuse now. */
+    Set<PeerId> refusedLeaders() {
+        return on ? lostFiles.leaders() : Set.of();
     }
 
     /** Returns the faults injected so far, in order. */

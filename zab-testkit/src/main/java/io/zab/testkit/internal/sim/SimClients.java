@@ -60,7 +60,7 @@ public final class SimClients {
         if (history != null) {
             history.submitted(number, environment.now());
         }
-        process.input(quorumPeers -> quorumPeers.peer().submit(request));
+        process.input(watched -> watched.submit(request));
         return request;
     }
 
@@ -127,6 +127,9 @@ public final class SimClients {
         if (one.complete()) {
             outstanding--;
             switch (outcome) {
+                case Outcome.NotApplied failed when failed.cause() == Outcome.Cause.FILES_LOST -> {
+                    // RefusesWritesForLostFiles checks this cause.
+                }
                 case Outcome.NotApplied failed -> requireTrue(failed.cause(), one, one.deadlineNanos());
                 case Outcome.Unknown failed -> requireTrue(failed.cause(), one, one.deadlineNanos());
                 case Outcome.ResultLost _ -> {}

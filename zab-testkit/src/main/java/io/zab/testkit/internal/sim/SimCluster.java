@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -79,10 +80,9 @@ public final class SimCluster implements Environment {
         this(options, workload, trace, kept, false);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private SimCluster(Options options, Workload workload, @Nullable PrintStream trace, int kept, boolean quorumLoss) {
         this.workload = workload;
-        this.history = workload == Workload.REGISTERS ? new ClientHistory() : null;
+        this.history = runsDefaultWorkload() ? new ClientHistory() : null;
         this.options = options;
         this.to = new String[options.peers + 1];
         Arrays.setAll(to, id -> "to " + id);
@@ -300,6 +300,15 @@ public final class SimCluster implements Environment {
 
     boolean faultsAreOn() {
         return faults.areOn();
+    }
+
+    Set<PeerId> refusedLeaders() {
+        return faults.refusedLeaders();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
+    boolean runsDefaultWorkload() {
+        return workload == Workload.REGISTERS;
     }
 
     LinkTransfers linkTransfers() {

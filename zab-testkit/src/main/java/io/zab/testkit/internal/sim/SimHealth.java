@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports in each round what the runtime reports about a state machine: that it is stalled, is out of service, has
  * differing rows or cannot export. Only the reports are simulated, so the state itself stays correct. Those that no
- * fault causes end when the faults do, because a healed cluster must keep its leader.
+ * fault causes end when the faults do, because a healed cluster must keep its leader. It also passes on the reports of
+ * {@link LostFilesFault}.
  */
 final class SimHealth {
     private final SimCluster simulation;
@@ -38,6 +39,7 @@ final class SimHealth {
     void beforeInputs(SimProcess process, WatchedPeer watched) {
         outOfService = outOfServiceWhileSlow && simulation.applyStallNanos(process) > 0;
         watched.peer().setOutOfService(outOfService);
+        watched.refuseWritesTo(simulation.refusedLeaders());
     }
 
     void afterInputs(SimProcess process, WatchedPeer watched, SimApplyThread apply) {

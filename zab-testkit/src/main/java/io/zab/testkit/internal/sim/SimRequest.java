@@ -81,6 +81,12 @@ public final class SimRequest implements WriteRequest {
         return true;
     }
 
+    /** Some requests stand for the renewals of leases. */
+    @Override
+    public boolean mayBeLost() {
+        return number % 5 == 0;
+    }
+
     @Override
     public String toString() {
         return "request " + (int) number + " of peer " + (number >>> 56);

@@ -2,6 +2,7 @@ package io.zab.testkit.internal.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.protocol.Mark;
 import io.zab.testkit.TestSize;
 import io.zab.testkit.internal.cli.Simulate;
 import io.zab.testkit.internal.run.Failure;
@@ -49,6 +50,16 @@ class SimulationTest {
     @Tag("integration")
     void shortCampaignViolatesNoInvariant() {
         assertAllPass(seeds(FIRST_SEEDS + 1, SHORT_CAMPAIGN_SEEDS).toList());
+    }
+
+    @Test
+    @Tag("integration")
+    void runsReachTheRefusalForLostFiles() {
+        for (long seed = 1; seed <= SHORT_CAMPAIGN_SEEDS && coverage.count(Mark.REFUSED_FOR_LOST_FILES) == 0; seed++) {
+            assertAllPass(List.of(Plan.of(seed)));
+        }
+
+        assertThat(coverage.count(Mark.REFUSED_FOR_LOST_FILES)).isPositive();
     }
 
     /** In this seed, a leader without a seal waits for peer 1, which measures its hung write with its own clock. */

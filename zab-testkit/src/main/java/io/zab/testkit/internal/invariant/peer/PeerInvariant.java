@@ -6,6 +6,8 @@ import io.zab.Reason;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Mark;
+import io.zab.protocol.Outcome;
+import io.zab.protocol.WriteRequest;
 import io.zab.testkit.internal.model.Violation;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,10 @@ abstract class PeerInvariant {
 
     /** Called for each storage operation, before it is applied to the situation's log. */
     void onStore(StoreOp op) {}
+
+    void onNumbered(WriteRequest request) {}
+
+    void onSettled(WriteRequest request, Outcome outcome) {}
 
     void onMark(Mark mark) {}
 

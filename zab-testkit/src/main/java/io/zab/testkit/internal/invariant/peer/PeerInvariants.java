@@ -3,6 +3,7 @@ package io.zab.testkit.internal.invariant.peer;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Mark;
+import io.zab.protocol.WriteRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,7 @@ final class PeerInvariants {
     private static final Hook AFTER_RECEIVE = new Hook("afterReceive", Link.class, Message.class);
     private static final Hook ON_SEND = new Hook("onSend", Link.class, Message.class);
     private static final Hook ON_STORE = new Hook("onStore", StoreOp.class);
+    private static final Hook ON_NUMBERED = new Hook("onNumbered", WriteRequest.class);
     private static final Hook ON_MARK = new Hook("onMark", Mark.class);
     private static final Hook AFTER_ROUND = new Hook("afterRound");
 
@@ -23,6 +25,7 @@ final class PeerInvariants {
     final PeerInvariant[] afterReceive;
     final PeerInvariant[] onSend;
     final PeerInvariant[] onStore;
+    final PeerInvariant[] onNumbered;
     final PeerInvariant[] onMark;
     final PeerInvariant[] afterRound;
 
@@ -32,6 +35,7 @@ final class PeerInvariants {
         this.afterReceive = AFTER_RECEIVE.overriders(invariants);
         this.onSend = ON_SEND.overriders(invariants);
         this.onStore = ON_STORE.overriders(invariants);
+        this.onNumbered = ON_NUMBERED.overriders(invariants);
         this.onMark = ON_MARK.overriders(invariants);
         this.afterRound = AFTER_ROUND.overriders(invariants);
     }

@@ -75,11 +75,15 @@ record WatchedEffects(Effects outside, ProcessState state, PeerInvariants invari
     @Override
     public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
         outside.numbered(request, incarnation, sequence);
+        for (PeerInvariant invariant : invariants.onNumbered) {
+            invariant.onNumbered(request);
+        }
     }
 
     @Override
     public void settle(WriteRequest request, Outcome outcome) {
         outside.settle(request, outcome);
+        invariants.all.forEach(invariant -> invariant.onSettled(request, outcome));
     }
 
     @Override

@@ -13,7 +13,9 @@ import io.zab.protocol.DriverSettings;
 import io.zab.protocol.Effects;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import io.zab.protocol.peer.Peer;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -30,6 +32,7 @@ public final class WatchedPeer {
     private final PeerInvariants invariants;
     private final StalledStateMachineGivesWay stalls;
     private final BeatsInTime beats;
+    private final RefusesWritesForLostFiles refusals;
     private final Peer peer;
     private final boolean waitsForSlowNodes;
 
@@ -45,6 +48,7 @@ public final class WatchedPeer {
         state.recordNanos = driver.recordNanos();
         stalls = new StalledStateMachineGivesWay(state);
         beats = new BeatsInTime(state, () -> peer().idleNanos());
+        refusals = new RefusesWritesForLostFiles(state);
         invariants = new PeerInvariants(
                 new VotesOnlyForReachablePeers(state),
                 new FollowsAnnouncedLeader(state),
@@ -54,6 +58,7 @@ public final class WatchedPeer {
                 stalls,
                 new EnforcesTimeouts(state),
                 beats,
+                refusals,
                 new ExtendsTimeouts(state),
                 new ClosesAfterTransfer(state),
                 new SupportsLaggingFollowers(state),
@@ -174,6 +179,18 @@ public final class WatchedPeer {
         for (PeerInvariant invariant : invariants.afterReceive) {
             invariant.afterReceive(link, message);
         }
+    }
+
+    /** Calls {@link Peer#submit}. */
+    public void submit(WriteRequest request) {
+        refusals.onSubmit(request);
+        peer.submit(request);
+    }
+
+    /** Calls {@link Peer#refuseWritesTo}. */
+    public void refuseWritesTo(Set<PeerId> leaders) {
+        refusals.onReport(leaders);
+        peer.refuseWritesTo(leaders);
     }
 
     /** Calls {@link Peer#transfer}. */
