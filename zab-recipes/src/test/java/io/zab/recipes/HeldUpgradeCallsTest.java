@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.DeadlinePassedException;
 import io.zab.NotAppliedException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.VersionGate;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +26,13 @@ import org.junit.jupiter.api.Timeout;
 
 /** Calls that need a version which waits for an operator. */
 class HeldUpgradeCallsTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
     private ScriptedCluster cluster;
+
+    private static WorkQueue<String> mail(Engine zab) {
+        return zab.queue("mail", Codec.strings(), QueueOptions.defaults());
+    }
 
     private void holdAt(int version) {
         cluster = ScriptedCluster.atVersion(version);
@@ -46,14 +55,63 @@ class HeldUpgradeCallsTest {
         assertRefusedAtOnce(zab.election("chief").withPayload("address").campaign());
         assertRefusedAtOnce(zab.job("report", Schedule.every(Duration.ofHours(1)), JobOptions.defaults())
                 .pause());
-        assertRefusedAtOnce(
-                zab.queue("mail", Codec.strings(), QueueOptions.defaults()).cancel(1));
+        assertRefusedAtOnce(mail(zab).cancel(1));
+        assertRefusedAtOnce(mail(zab).offer("hello"));
+        assertRefusedAtOnce(mail(zab).take(HOUR, HOUR));
         assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
 
         cluster.completeUpgrade();
         assertThat(cluster.await(zab.election("chief").withPayload("address").campaign())
                         .isValid())
                 .isTrue();
+    }
+
+    @Test
+    void clusterThatIsHeldAtThePreviousReleaseServesItsQueues() {
+        holdAt(VersionGate.PREVIOUS_RELEASE);
+        WorkQueue<String> mail = mail(cluster.zab(2));
+
+        cluster.await(mail.offer("hello"));
+
+        assertThat(cluster.await(mail.take(HOUR, HOUR))).isPresent();
+    }
+
+    @Test
+    void callsOnOlderDataWaitForTheActivationWhileALockPassesThem() {
+        cluster = ScriptedCluster.atVersion(VersionGate.PREVIOUS_RELEASE - 1);
+        Engine zab = cluster.zab(2);
+        var cancelled = mail(zab).take(HOUR, HOUR);
+        var taken = mail(zab).take(HOUR, HOUR);
+        var offered = mail(zab).offer("hello");
+        assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
+        assertThat(List.of(cancelled, taken, offered)).noneMatch(CompletableFuture::isDone);
+        cancelled.cancel(false);
+
+        cluster.completeUpgrade();
+
+        assertThat(cluster.await(taken).orElseThrow().id()).isEqualTo(cluster.await(offered));
+    }
+
+    @Test
+    void takeOnOlderDataNamesTheMissingUpgradeAtItsDeadline() {
+        cluster = ScriptedCluster.atVersion(VersionGate.PREVIOUS_RELEASE - 1);
+
+        assertThatThrownBy(() -> cluster.await(mail(cluster.zab(2)).take(HOUR, HOUR)))
+                .hasCauseInstanceOf(DeadlinePassedException.class)
+                .hasMessageContaining("needs a finished upgrade");
+    }
+
+    @Test
+    void nodeThatStillReplaysAnOldVersionRefusesNothingAndKeepsTheOrderOfItsCalls() {
+        holdAt(2);
+        cluster.node(2).caughtUp = false;
+        Engine zab = cluster.zab(2);
+
+        var offered = mail(zab).offer("hello");
+        var put = zab.config().put("key", new byte[1]).thenApply(_ -> offered.isDone());
+
+        assertThat(cluster.await(put)).isTrue();
+        assertThat(offered).isCompleted();
     }
 
     @Test
@@ -72,10 +130,10 @@ class HeldUpgradeCallsTest {
         assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
     }
 
-    private static CompletableFuture<Void> callOfVersion5(Engine zab) {
+    private static CompletableFuture<Void> gatedCall(Engine zab) {
         CompletableFuture<Void> call = new CompletableFuture<>();
         zab.process()
-                .runLocked(() -> zab.process().gate(5).whenOpenUnlessHeld(failure -> {
+                .runLocked(() -> zab.process().gate().whenOpen(failure -> {
                     var _ = failure == null ? call.complete(null) : call.completeExceptionally(failure);
                 }));
         return call;
@@ -85,16 +143,16 @@ class HeldUpgradeCallsTest {
     void clientRefusesCallsOfTheHeldVersionAtOnceAndServesTheOthers() {
         cluster = ScriptedCluster.atVersion(4);
         Engine zab = cluster.connect(2, "any").zab;
-        CompletableFuture<Void> waiting = callOfVersion5(zab);
+        CompletableFuture<Void> waiting = gatedCall(zab);
         cluster.advance(Duration.ofSeconds(1));
         assertThat(waiting).isNotDone();
 
         cluster.hold = "the version is held back. Run \"zab finish-upgrade\"";
         assertRefusedAtOnce(waiting);
-        assertRefusedAtOnce(callOfVersion5(cluster.connect(3, "any").zab));
+        assertRefusedAtOnce(gatedCall(cluster.connect(3, "any").zab));
         assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
         cluster.completeUpgrade();
-        assertThat(callOfVersion5(zab)).isCompleted();
+        assertThat(gatedCall(zab)).isCompleted();
     }
 
     @Test

@@ -120,9 +120,9 @@ class TokenIsolationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {4, 5})
+    @ValueSource(ints = {4, 9})
     void namespaceAtItsQuotaGetsClaimsFromVersion5AfterAnotherHasFilledTheReserve(int version) throws IOException {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         cluster.restart(3);
         cluster.node(3).heapBytes = 8 << 20;
         cluster.advance(Duration.ofSeconds(5));
@@ -137,9 +137,9 @@ class TokenIsolationTest {
                         prod.lock("prod:a").acquire(),
                         prod.election("prod:b").withPayload("host").campaign(),
                         prod.config().register("prod:c", new byte[100]).registered()))
-                .allMatch(claim -> succeeds(claim) == (version == 5));
+                .allMatch(claim -> succeeds(claim) == (version > 4));
         cluster.node(2).catchUpBySnapshot();
-        assertThat(locksUntilRefused(prod, "prod:")).isBetween(version == 5 ? 80 : 0, version == 5 ? 100 : 0);
+        assertThat(locksUntilRefused(prod, "prod:")).isBetween(version > 4 ? 80 : 0, version > 4 ? 100 : 0);
         assertThat(cluster.node(2).snapshot()).isEqualTo(cluster.node(1).snapshot());
     }
 

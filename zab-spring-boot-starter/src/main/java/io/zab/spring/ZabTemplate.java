@@ -209,7 +209,6 @@ public class ZabTemplate {
     }
 
     private Object submit(PreparedRequest request) {
-        buffer.awaitVersion(request);
         buffer.awaitEarlier(request);
         try {
             return request.submit().join();

@@ -210,19 +210,14 @@ class CancelAndRescheduleTest {
     }
 
     @Test
-    void changeFailsAtOnceWhileTheUpgradeIsHeldAndHoldsNoSendUp() throws Exception {
+    void changeFailsAtOnceWhileTheUpgradeOfOlderDataIsHeld() throws Exception {
         run(Contexts.heldAt("0.5.0", directory), () -> {
-            send("a", "a", Duration.ZERO);
-
             assertThatThrownBy(() -> template.cancel("reminders", "a"))
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContaining("finish-upgrade");
             assertThatThrownBy(() -> commit(() -> afterCommit(() -> template.cancel("reminders", "a"))))
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContaining("finish-upgrade");
-
-            commit(() -> send("b", "b", Duration.ZERO));
-            assertThat(drain()).containsExactly("a", "b");
         });
     }
 

@@ -93,13 +93,12 @@ class CommittedMessagesTest {
     }
 
     @Test
-    void timedSendRollsBackAtOnceWhileItsVersionIsHeld() throws Exception {
+    void sendRollsBackAtOnceWhileTheUpgradeOfOlderDataIsHeld() throws Exception {
         var application = Contexts.heldAt("0.2.0", directory).withBean(JsonMapper.class, () -> new JsonMapper());
-        OfferOptions timed = OfferOptions.defaults().deliverAt(Instant.EPOCH);
 
         run(
                 application,
-                () -> assertThat(CompletableFuture.runAsync(() -> commit(() -> template.send("orders", 0, timed))))
+                () -> assertThat(CompletableFuture.runAsync(() -> commit(() -> template.send("orders", 0))))
                         .failsWithin(Contexts.DEADLINE)
                         .withThrowableThat()
                         .withCauseInstanceOf(NotAppliedException.class)

@@ -291,16 +291,6 @@ class TracingTest {
     }
 
     @Test
-    void messageGoesWithoutAContextWhileTheUpgradeIsHeld() throws Exception {
-        traced(Contexts.heldAt("0.5.0", directory)).run(context -> {
-            send(context, 1);
-            commit(() -> send(context, 1));
-
-            assertThat(List.of(nextTrace(context), nextTrace(context))).containsOnly("");
-        });
-    }
-
-    @Test
     void sendSucceedsAlthoughAnObservationHandlerThrows() {
         traced(Contexts.standalone(directory)).run(context -> {
             context.getBean(ObservationRegistry.class)

@@ -52,7 +52,7 @@ class TransactionMemoryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void transactionThatFitsWithoutTracesIsStoredWhole(boolean held) throws IOException {
-        run(held ? Contexts.heldAt("0.6.0", directory) : Contexts.standalone(directory), () -> {
+        run(held ? Contexts.heldAt("0.18.0", directory) : Contexts.standalone(directory), () -> {
             commit(() -> send("orders", 10, OfferOptions.defaults()));
             commit(() -> send("orders", 900, OfferOptions.defaults()));
 

@@ -65,7 +65,7 @@ class HeldClusterUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
-    void locksQueuesAndVoterChangesWorkAtEachStepAndTheUpgradeCanBeFinished() throws Exception {
+    void locksKeysAndVoterChangesWorkAtEachStepAndTheUpgradeCanBeFinished() throws Exception {
         nodes.put(OBSERVER, launch(OBSERVER, release));
         await("the observer's lock", () -> confirms(OBSERVER, "lock", "kept"));
 

@@ -7,9 +7,7 @@ import io.zab.NodeStatus;
 import io.zab.VoterChange;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Hold;
-import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.OfferOptions;
-import io.zab.recipes.queue.WorkQueue;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -21,7 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * The program of {@link HeldClusterUpgradeTest}, whose rounds need only version 1 of the recipes. It takes its settings
+ * The program of {@link HeldClusterUpgradeTest}, whose rounds need only the locks and keys of version 1. It takes its settings
  * as {@code key=value}, and answers each line of its input with one line. It also runs on the last release.
  */
 final class HeldNode {
@@ -69,7 +67,7 @@ final class HeldNode {
         };
     }
 
-    /** Passes a message through a queue of its own, under a lock. */
+    /** Writes and reads a key of its own, under a lock. */
     private static boolean round(Zab zab, String name) {
         // A hold leaves an HTTP client's marker behind, which delays the next hold only from version 8.
         try (Hold lent = zab.lock(name).acquire().join()) {
@@ -81,10 +79,8 @@ final class HeldNode {
                     .join();
         }
         try (Hold hold = zab.lock(name).acquire().join()) {
-            WorkQueue<String> queue = zab.queue(name + "-queue", Codec.strings());
-            queue.offer(name).join();
-            Delivery<String> message = queue.take(WAIT, WAIT).join().orElseThrow();
-            return message.value().equals(name) && message.ack().join() && hold.isValid();
+            zab.config().put(name, name.getBytes(UTF_8)).join();
+            return zab.config().get(name).join().isPresent() && hold.isValid();
         }
     }
 

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
+import io.zab.NotAppliedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.queue.Traced;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.queue.Delivery;
@@ -84,6 +86,9 @@ class RecipeDataCompatibilityTest {
                         .containsExactlyElementsOf(written);
             }
             Coordination zab = cluster.get(1);
+            if (Engine.of(zab).process().gate().isHeld()) {
+                finishTheUpgradeOfOlderData(cluster);
+            }
             assertStoredValuesAreUsed(zab);
             assertShortTimersFire(zab);
             if (!fixture.getParent().endsWith("0.2.0")) {
@@ -127,6 +132,18 @@ class RecipeDataCompatibilityTest {
                 restored ? 1 : 3,
                 (id, builder) -> RecipeFixture.mount(
                         builder.holdUpgrades(true), RecipeFixture.dataDir(root, id), RecipeFixture.options()));
+    }
+
+    /** Queues serve such data only after that. The fixture's short leases first end under the rules that granted them. */
+    private static void finishTheUpgradeOfOlderData(TestCluster<Coordination> cluster) {
+        Coordination zab = cluster.get(1);
+        assertThatThrownBy(() -> take(RecipeFixture.jobs(zab)))
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("zab finish-upgrade");
+        for (WorkQueue<String> queue : List.of(RecipeFixture.expiringJobs(zab), Version2Fixture.expiringMails(zab))) {
+            cluster.await("the short leases end", () -> queue.stats().join().leased() == 0);
+        }
+        cluster.node(1).admin().finishUpgrade(DEADLINE).join();
     }
 
     /** Checks the state that no read shows. */

@@ -124,7 +124,7 @@ class MemoryBudgetTest {
     }
 
     private void fillBesideAnItem(int version) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         store = cluster.zab(1).config();
         cluster.advance(Duration.ofSeconds(1));
         cluster.await(cluster.zab(1).workGroup("shards", WorkOptions.defaults()).put("shard", 1));

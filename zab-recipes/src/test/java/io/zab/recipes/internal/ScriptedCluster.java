@@ -12,6 +12,8 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.command.Announce;
+import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
@@ -82,6 +84,7 @@ public final class ScriptedCluster {
     public String hold;
 
     private int version;
+    private final boolean skipsGate;
     private long now;
     private long epoch;
     private long counter;
@@ -236,6 +239,15 @@ public final class ScriptedCluster {
 
         @Override
         public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+            assertThat(Records.versionOf(record)).as("the record's version").isLessThanOrEqualTo(version);
+            if (version == 3
+                    && zab.process().application().isNamed()
+                    && Records.decode(record) instanceof JobCommand.Join join) {
+                // Release 0.4.0 announced its application without an origin.
+                var announce =
+                        new Announce(join.runner().session(), zab.process().application());
+                proposals.add(new Request(Records.encode(announce), now + deadline.toNanos(), (_, _) -> {}));
+            }
             proposals.add(new Request(record, now + deadline.toNanos(), completion));
         }
 
@@ -265,6 +277,11 @@ public final class ScriptedCluster {
         @Override
         public int activeVersion() {
             return version;
+        }
+
+        @Override
+        public boolean isLearningVersion() {
+            return skipsGate || !caughtUp;
         }
 
         @Override
@@ -386,21 +403,30 @@ public final class ScriptedCluster {
     }
 
     public ScriptedCluster(boolean fastRelease) {
-        this(fastRelease, Objects.requireNonNullElse(DEFAULT_VERSION.get(), Records.VERSION));
+        this(fastRelease, Objects.requireNonNullElse(DEFAULT_VERSION.get(), Records.VERSION), false);
     }
 
-    private ScriptedCluster(boolean fastRelease, int version) {
+    private ScriptedCluster(boolean fastRelease, int version, boolean skipsGate) {
+        this.skipsGate = skipsGate;
         this.version = version;
         this.fastRelease = fastRelease;
-        // A cluster serves no client before its upgrade.
-        onClients = Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version >= Feature.CLIENTS.version();
+        // A cluster serves no client before its upgrade, and a client cannot skip the gate.
+        onClients = !skipsGate && Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version >= Feature.CLIENTS.version();
         List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }
 
     /** Returns a cluster in which an older node holds the mount at this version, until {@link #completeUpgrade}. */
     public static ScriptedCluster atVersion(int version) {
-        return new ScriptedCluster(false, version);
+        return new ScriptedCluster(false, version, false);
+    }
+
+    /**
+     * Like {@link #atVersion}, but the nodes pass the gate of the previous release. They thus write the log that an older release
+     * wrote, as far as its records are still in use.
+     */
+    public static ScriptedCluster withRulesOf(int version) {
+        return new ScriptedCluster(false, version, true);
     }
 
     public void completeUpgrade() {

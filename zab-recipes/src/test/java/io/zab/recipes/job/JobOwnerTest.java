@@ -10,7 +10,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.zab.DeadlinePassedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
-import io.zab.recipes.internal.AtPreviousVersion;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Origin;
@@ -106,7 +105,7 @@ class JobOwnerTest {
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 3"})
     void upgradeGivesAJobToTheApplicationWhoseScheduleIsInForce(int earlier, int later) {
-        cluster = ScriptedCluster.atVersion(2);
+        cluster = ScriptedCluster.withRulesOf(2);
         job = new ScriptedJob(cluster);
         deploy(earlier, "invoices", "", DAILY);
         deploy(later, "carts", "", OFTEN);
@@ -139,7 +138,7 @@ class JobOwnerTest {
 
     @Test
     void jobThatApplicationsSharedBeforeTheUpgradeKeepsItsFailover() {
-        cluster = ScriptedCluster.atVersion(2);
+        cluster = ScriptedCluster.withRulesOf(2);
         job = new ScriptedJob(cluster);
         JobRunner first = deploy(1, "web", "", OFTEN);
         JobRunner second = deploy(2, "worker", "", OFTEN);
@@ -176,7 +175,6 @@ class JobOwnerTest {
     }
 
     @Test
-    @AtPreviousVersion.Skip("Under version 3, no owner of a job lapses")
     void jobFollowsARollingChangeOfADefaultNameAndItsRollback() throws IOException {
         deployWithDefaultName(2, "blue", OFTEN);
         deployWithDefaultName(3, "green", OFTEN);
@@ -196,7 +194,6 @@ class JobOwnerTest {
 
     @ParameterizedTest
     @CsvSource({"0, INFO INFO", "60, INFO ERROR INFO"})
-    @AtPreviousVersion.Skip("Under version 3, no owner of a job lapses")
     void renamedApplicationLogsItsTakeoverAndAnErrorOnlyIfTheOwnerStays(int overlapSeconds, String levels) {
         Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
         Level before = logger.getLevel();
@@ -229,7 +226,7 @@ class JobOwnerTest {
 
     @Test
     void ownerFromVersion3LapsesAfterTheUpgradeAndOnlyForADefaultName() {
-        cluster = ScriptedCluster.atVersion(3);
+        cluster = ScriptedCluster.withRulesOf(3);
         job = new ScriptedJob(cluster);
         deployWithDefaultName(2, "blue", OFTEN);
         kill(2);
@@ -245,7 +242,7 @@ class JobOwnerTest {
     @ParameterizedTest
     @CsvSource({"3", "4"})
     void ownerWithAChosenNameDoesNotLapse(int versionAtItsStart) {
-        cluster = ScriptedCluster.atVersion(versionAtItsStart);
+        cluster = ScriptedCluster.withRulesOf(versionAtItsStart);
         job = new ScriptedJob(cluster);
         deploy(2, "carts", "", OFTEN);
         cluster.completeUpgrade();

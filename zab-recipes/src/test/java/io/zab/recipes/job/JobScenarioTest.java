@@ -176,7 +176,7 @@ class JobScenarioTest {
     @Test
     void knownJobGetsItsRunnerBackWhileTheMemoryBudgetIsUsedUp() {
         // Later versions keep a reserve for jobs, which the configuration store cannot use up.
-        cluster = ScriptedCluster.atVersion(2);
+        cluster = ScriptedCluster.withRulesOf(2);
         job = new ScriptedJob(cluster);
         LocalRunner runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(1);

@@ -116,22 +116,4 @@ class UnlaunchedRunTest {
         cutOffUntil(30);
         assertThat(job.seconds()).containsExactly(20L);
     }
-
-    @Test
-    void lostRunWritesNothingOfVersion3UntilTheUpgradeIsComplete() {
-        ScriptedCluster mixed = ScriptedCluster.atVersion(2);
-        ScriptedJob old = new ScriptedJob(mixed);
-        old.deploy(2, SCHEDULE, DEFAULTS);
-        old.advanceTo(19);
-        mixed.node(2).stalled = true;
-        old.advanceTo(30);
-        mixed.node(2).stalled = false;
-        old.advanceTo(41);
-        assertThat(old.seconds()).containsExactly(40L);
-        assertThat(mixed.node(1).recipes.state().version()).isEqualTo(2);
-
-        mixed.completeUpgrade();
-
-        assertThat(mixed.node(2).recipes.state().version()).isGreaterThanOrEqualTo(3);
-    }
 }

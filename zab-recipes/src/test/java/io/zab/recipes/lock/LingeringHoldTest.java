@@ -118,7 +118,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @CsvSource({"8, false", "9, false", "9, true", "10, false", "10, true"})
     void forcedReleaseDoesNotChangeHowLongAHoldLingers(int version, boolean client) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         FencedLock operator = operator(client);
         Hold hold = abandonedHold();
         var waiter = lock().acquire();
@@ -136,7 +136,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @ValueSource(ints = {9, 10})
     void firstForcedReleaseAfterTheServerWasKilledDoesNotFreeTheLock(int version) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         Hold hold = holdWithMarker("60000");
         cluster.node(2).connected = false;
         cluster.advance(PAST_EXPIRY);
@@ -150,7 +150,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @CsvSource({"9, true", "10, false"})
     void revocationInTheLogFreesALingeringHoldOnlyBeforeVersion10(int version, boolean frees) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         var revoke = new LockCommand.Revoke(Kind.LOCK, "a", abandonedHold().token());
 
         assertThat(cluster.await(cluster.zab(3).process().submit(null, revoke, Boolean.class::cast)))
@@ -162,7 +162,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @CsvSource({"8, false", "9, false", "9, true", "10, false", "10, true"})
     void releaseNowFreesTheLockOfALingeringHold(int version, boolean client) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         FencedLock operator = operator(client);
         Hold hold = abandonedHold();
         var waiter = lock().acquire();
@@ -178,7 +178,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @CsvSource({"8, true", "9, false", "9, true", "10, false", "10, true"})
     void releaseNowEndsACurrentHoldAndFreesItsLock(int version, boolean connected) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         Hold hold = holdWithMarker("60000");
         var waiter = lock().acquire();
         var overlapped = waiter.thenApply(_ -> hold.isValid());
@@ -222,7 +222,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void releaseNowFreesTheLockIfTheUpgradeOvertakesIt(boolean client) {
-        cluster = ScriptedCluster.atVersion(9);
+        cluster = ScriptedCluster.withRulesOf(9);
         FencedLock operator = operator(client);
         Hold hold = abandonedHold();
         cluster.node(3).stalled = true;
@@ -256,7 +256,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @CsvSource({"9, false", "9, true", "10, false", "10, true"})
     void secondForcedReleaseKeepsTheLockTaken(int version, boolean client) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         FencedLock operator = operator(client);
         Hold hold = holdWithMarker("20000");
         var waiter = lock().acquire();
@@ -270,7 +270,7 @@ class LingeringHoldTest {
     /** Such a record could be applied just after the hold has ended. */
     @Test
     void version9GetsNoSecondRevocationOfAHoldThatIsBeingReleased() {
-        cluster = ScriptedCluster.atVersion(9);
+        cluster = ScriptedCluster.withRulesOf(9);
         Hold hold = holdWithMarker("20000");
         var first = lock().forceRelease(hold.token());
         cluster.run();
@@ -306,7 +306,7 @@ class LingeringHoldTest {
 
     @Test
     void holdThatIsRevokedBeforeTheUpgradeAndEndsAfterItLingers() {
-        cluster = ScriptedCluster.atVersion(8);
+        cluster = ScriptedCluster.withRulesOf(8);
         Hold hold = holdWithMarker("20000");
         var waiter = lock().acquire();
         var released = lock().forceRelease(hold.token());
@@ -321,7 +321,7 @@ class LingeringHoldTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void version8GrantsAtOnceAfterAForcedRelease(boolean connected) {
-        cluster = ScriptedCluster.atVersion(8);
+        cluster = ScriptedCluster.withRulesOf(8);
         Hold hold = holdWithMarker("20000");
         var waiter = lock().acquire();
         cluster.node(2).connected = connected;
@@ -363,7 +363,7 @@ class LingeringHoldTest {
 
     @Test
     void version7GrantsAtOnceAndItsLeftoverMarkerDelaysNoLaterHold() {
-        cluster = ScriptedCluster.atVersion(7);
+        cluster = ScriptedCluster.withRulesOf(7);
         abandonedHold();
         var first = lock().acquire();
         assertGrantedAtOnce(first);
@@ -377,7 +377,7 @@ class LingeringHoldTest {
 
     @Test
     void holdFromBeforeTheUpgradeLingers() {
-        cluster = ScriptedCluster.atVersion(7);
+        cluster = ScriptedCluster.withRulesOf(7);
         Hold hold = holdWithMarker("20000");
         cluster.completeUpgrade();
         cluster.advance(Duration.ofSeconds(2));

@@ -7,7 +7,6 @@ import io.zab.Codec;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,35 +53,6 @@ class ConsumerScenarioTest {
 
     private QueueStats stats() {
         return cluster.await(queue(1).stats());
-    }
-
-    @Test
-    void returningAcknowledgesWithoutMountVersionTwo() throws IOException {
-        cluster = ScriptedCluster.atVersion(1);
-        consumeOne(delivery -> seen.add(delivery.value()));
-
-        assertThat(seen).containsExactly("job");
-        assertThat(stats()).isEqualTo(EMPTY);
-        assertThat(consumer.stats()).isEqualTo(new ConsumerStats(0, 1, 0, 0, 0));
-        assertThat(ByteBuffer.wrap(cluster.node(1).snapshot()).getInt()).isEqualTo(1);
-    }
-
-    @Test
-    void handlesWithDifferentOptionsKeepWorkingWhileAnOldNodeHoldsVersionTwoBack() {
-        cluster = ScriptedCluster.atVersion(1);
-        cluster.await(queue(1).offer("old"));
-        WorkQueue<String> changed = cluster.zab(1)
-                .queue("jobs", Codec.strings(), QueueOptions.defaults().maxMessages(2));
-
-        cluster.await(changed.offer("new"));
-        cluster.await(changed.offer("beyond the new bound, which does not apply yet"));
-
-        cluster.zab(1)
-                .queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(2))
-                .consume(1, options, seen::add);
-        advance(Duration.ofSeconds(3));
-        assertThat(seen).hasSize(3);
-        assertThat(stats()).isEqualTo(EMPTY);
     }
 
     @Test

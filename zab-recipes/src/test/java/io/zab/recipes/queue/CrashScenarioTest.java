@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.AtPreviousVersion;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Consumers that crash or are cut off, and the causes of dead letters. Node 2 is the one that fails. */
@@ -73,9 +73,8 @@ class CrashScenarioTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 1", "3, 3", "4, 1", "4, 3"})
-    void explicitMaxAttemptsBoundsTheCallsOfAHandlerThatCrashes(int version, int maxAttempts) {
-        cluster = ScriptedCluster.atVersion(version);
+    @ValueSource(ints = {1, 3})
+    void explicitMaxAttemptsBoundsTheCallsOfAHandlerThatCrashes(int maxAttempts) {
         bounds = QueueOptions.defaults().maxAttempts(maxAttempts);
         offer("a", "charge");
         for (int start = 0; start < 5; start++) {
@@ -91,10 +90,8 @@ class CrashScenarioTest {
         assertThat(dead("a")).hasSize(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, ', perhaps before any handler saw it'", "4, ''"})
-    void takeWithInheritedOptionsObeysTheExplicitMaxAttemptsOfTheQueue(int version, String doubt) {
-        cluster = ScriptedCluster.atVersion(version);
+    @Test
+    void takeWithInheritedOptionsObeysTheExplicitMaxAttemptsOfTheQueue() {
         bounds = QueueOptions.defaults().maxAttempts(1);
         offer("a", "charge");
         bounds = QueueOptions.inherited();
@@ -102,14 +99,10 @@ class CrashScenarioTest {
         crash();
 
         assertThat(take(3, "a")).isEmpty();
-        assertThat(dead("a"))
-                .extracting(DeadLetter::cause)
-                .containsExactly("Its consumer crashed or was cut off" + doubt);
+        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("Its consumer crashed or was cut off");
     }
 
     @Test
-    @AtPreviousVersion.Skip(
-            "Under version 3, a message whose attempts are used up by crashes dies only at its next take")
     void crashesAndFailuresShareAnExplicitMaxAttempts() {
         bounds = QueueOptions.defaults().maxAttempts(3);
         offer("a", "job");
@@ -137,14 +130,12 @@ class CrashScenarioTest {
     }
 
     @Test
-    @AtPreviousVersion.Skip("Version 3 does not record that a delivery begins")
     void takeThatIsCancelledBeforeItsDeliveryIsRecordedUsesUpNoAttempt() {
         assertThat(takeThatCannotBegin(HOUR).cancel(false)).isTrue();
         assertFirstAttemptRemains();
     }
 
     @Test
-    @AtPreviousVersion.Skip("Version 3 does not record that a delivery begins")
     void takeEndsOnTimeIfItsDeliveryCannotBeRecorded() {
         var take = takeThatCannotBegin(SECOND.multipliedBy(2));
         cluster.advance(Duration.ofMillis(2100));
@@ -155,11 +146,8 @@ class CrashScenarioTest {
 
     @Test
     void leaseThatTheApplicationNeverSawUsesUpNoAttempt() {
-        cluster = ScriptedCluster.atVersion(3);
         bounds = QueueOptions.defaults().maxAttempts(1);
         queue(2, "a").consume(2, options.lease(Duration.ofMillis(100)), _ -> {});
-        cluster.advance(SECOND);
-        cluster.completeUpgrade();
         cluster.advance(SECOND);
         var _ = queue(2, "a").take(HOUR, HOUR);
         cluster.run();
@@ -173,8 +161,6 @@ class CrashScenarioTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1, 3, ' 3 times'", "true, 2, 2, ''", "true, 3, 3, ''"})
-    @AtPreviousVersion.Skip(
-            "Version 3 does not isolate a message before its last attempt, so its neighbours can die too")
     void onlyTheMessagesThatKillTheProcessBecomeDeadLetters(boolean count, int maxAttempts, int crashes, String suffix)
             throws IOException {
         bounds = bounds.countCrashes(count).maxAttempts(maxAttempts);
@@ -276,21 +262,6 @@ class CrashScenarioTest {
 
         assertThat(cluster.advanceUntil(queue(3, "a").take(HOUR, HOUR)).toSeconds())
                 .isBetween(55L, 60L);
-    }
-
-    @Test
-    void crashIsAFailureAndCausesAreDroppedUntilTheUpgradeIsComplete() {
-        cluster = ScriptedCluster.atVersion(2);
-        offer("a", "crashes", "fails");
-        assertThat(take(2, "a")).isPresent();
-        crash();
-        queue(3, "a").consume(1, options, _ -> {
-            throw new IOException();
-        });
-        runHandlers();
-
-        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("", "");
-        assertThat(cluster.node(1).recipes.state().version()).isEqualTo(2);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
-import io.zab.NotAppliedException;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.state.queue.MessageTables;
@@ -203,28 +202,17 @@ class KeyChangeTest {
     @Test
     void offerDoesNotOvertakeACancelThatWaitsForTheUpgrade() {
         cluster = ScriptedCluster.atVersion(4);
-        long old = offerAndReach(Stage.READY);
 
+        CompletableFuture<Long> old = queue().offer("old", KEYED);
         CompletableFuture<Boolean> cancel = queue().cancelByKey("key");
         CompletableFuture<Long> offer = queue().offer("new", KEYED);
-        cluster.await(queue().offer("unrelated", -1, Duration.ZERO));
+        cluster.run();
+        assertThat(old).isNotDone();
         cluster.completeUpgrade();
 
         assertThat(cluster.await(cancel)).isTrue();
-        assertThat(cluster.await(offer)).isNotEqualTo(old);
+        assertThat(cluster.await(offer)).isNotEqualTo(old.join());
         assertThat(next().value()).isEqualTo("new");
-    }
-
-    @Test
-    void changeFailsAndWritesNothingBeforeTheUpgrade() {
-        cluster = ScriptedCluster.atVersion(4);
-        long id = offerAndReach(Stage.READY);
-
-        assertThatThrownBy(() -> cluster.await(queue().cancelByKey("key")))
-                .hasCauseInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("0.6.0");
-
-        assertThat(cluster.await(queue().offer("repeat", KEYED))).isEqualTo(id);
     }
 
     @Test

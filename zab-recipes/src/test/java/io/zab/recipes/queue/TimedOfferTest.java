@@ -92,10 +92,6 @@ class TimedOfferTest {
         assertThatThrownBy(() -> cluster.await(queue().offer("job", both))).hasMessageContaining("only one");
         assertThatThrownBy(() -> cluster.await(queue().offerAt("job", Instant.MAX)))
                 .hasMessageContaining("year 10000");
-        cluster = ScriptedCluster.atVersion(2);
-        assertThatThrownBy(() -> cluster.await(queue().offerAt("job", Instant.EPOCH)))
-                .hasMessageContaining("0.4.0")
-                .hasMessageNotContaining("needs zab");
     }
 
     @Test

@@ -130,7 +130,7 @@ class TraceTest {
     @ParameterizedTest
     @ValueSource(ints = {5, 6})
     void newestContextGivesWayToAMessageFromVersionSixOn(int version) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         long first = offer("first", PLAIN, LONGEST);
         long second = offer("second", PLAIN, LONGEST);
         var quota = new BudgetCommand.SetQuota("shop", cluster.usedBytes());
@@ -143,20 +143,5 @@ class TraceTest {
         assertThat(third.isCompletedExceptionally()).isEqualTo(version == 5);
         assertThat(traces.of(first)).isEqualTo(LONGEST);
         assertThat(traces.of(second)).isEqualTo(version == 5 ? LONGEST : "");
-    }
-
-    @Test
-    void messageGoesWithoutAContextAtOnceBeforeTheUpgrade() {
-        cluster = ScriptedCluster.atVersion(4);
-        var began = cluster.time();
-
-        offer("old", PLAIN, "context");
-        assertThat(cluster.time()).isEqualTo(began);
-        assertThat(cluster.node(1).recipes.state().version()).isEqualTo(4);
-
-        cluster.completeUpgrade();
-        offer("new", PLAIN, "context");
-        assertThat(traceOf(next())).isEmpty();
-        assertThat(traceOf(next())).isEqualTo("context");
     }
 }

@@ -1,6 +1,5 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.internal.process.job.TaskStarter;
@@ -129,7 +128,7 @@ final class JobWorkload implements RecipeWorkload {
             end = () -> {};
             // Faults alone seldom invalidate a run between its claim and its launch.
             if (run.isLoaded() && ++launches % FAILED_LAUNCH_EVERY == 0) {
-                node.after(0, () -> failLaunch(started, onEnd, "no thread could be started"));
+                node.after(0, () -> onEnd.accept(new NotLaunchedException("no thread could be started")));
                 return;
             }
             // The task's thread may be scheduled late.
@@ -137,17 +136,9 @@ final class JobWorkload implements RecipeWorkload {
                 if (started.isValid()) {
                     perform(started, onEnd);
                 } else {
-                    failLaunch(started, onEnd, "the run was no longer valid");
+                    onEnd.accept(new NotLaunchedException("the run was no longer valid"));
                 }
             });
-        }
-
-        /** Mount version 2 cannot take a run back, so the run counts as a failed one. */
-        private void failLaunch(JobRun started, Consumer<Throwable> onEnd, String why) {
-            if (!node.zab().process().isActive(Feature.UNLAUNCHED_RUNS)) {
-                progress.onLaunch(started.token());
-            }
-            onEnd.accept(new NotLaunchedException(why));
         }
 
         private void perform(JobRun started, Consumer<Throwable> onEnd) {

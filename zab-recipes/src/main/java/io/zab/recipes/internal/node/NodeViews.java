@@ -53,10 +53,8 @@ final class NodeViews implements Views {
     }
 
     @Override
-    public boolean isAnnounced(long session, boolean withOrigin) {
-        return withOrigin
-                ? state.origins().of(session) != null
-                : state.applications().of(session).isNamed();
+    public boolean isAnnounced(long session) {
+        return state.origins().of(session) != null;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.node;
 
 import io.zab.MountHost;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeHost;
@@ -114,13 +113,13 @@ final class VoterPoll extends VoterClock {
         askedAgain = true;
         if (!reporting) {
             reporting = true;
-            process.scheduler().after(0, () -> process.gate(Feature.JOBS).whenOpen(this::report));
+            process.scheduler().after(0, this::report);
         }
     }
 
-    private void report(@Nullable RuntimeException closed) {
+    private void report() {
         askedAgain = false;
-        if (closed != null
+        if (process.isClosed()
                 || !process.host().voters().contains(process.settings().self().value())) {
             reporting = false;
             return;

@@ -12,7 +12,7 @@ import io.zab.recipes.internal.format.command.Records;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Announces this process's application in each session, as soon as mount version 3 is active. */
+/** Announces this process's application in each session, as soon as mount version 4 is active. */
 final class Announcer implements StateListener {
     private final RecipeProcess process;
     private long announcedSession;
@@ -32,9 +32,7 @@ final class Announcer implements StateListener {
             announcedVersion = version;
             announcedSession = session;
             var announce = new Announce(session, process.application());
-            byte[] record = process.isActive(Feature.LAPSING_OWNERS)
-                    ? Records.encode(new AnnounceOrigin(announce, Objects.requireNonNull(process.origin())))
-                    : Records.encode(announce);
+            byte[] record = Records.encode(new AnnounceOrigin(announce, Objects.requireNonNull(process.origin())));
             process.outbox().send(record, failure -> {
                 if (failure == null) {
                     process.views()
@@ -56,8 +54,8 @@ final class Announcer implements StateListener {
     /** Returns whether the session needs an announcement that has not been applied. */
     boolean isMissing(long session) {
         return process.application().isNamed()
-                && process.isActive(Feature.APPLICATIONS)
-                && !process.views().isAnnounced(session, process.isActive(Feature.LAPSING_OWNERS));
+                && process.isActive(Feature.LAPSING_OWNERS)
+                && !process.views().isAnnounced(session);
     }
 
     /** Covers a session that is older than the active version. */

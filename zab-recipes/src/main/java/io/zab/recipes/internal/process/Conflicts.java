@@ -35,9 +35,9 @@ public final class Conflicts {
     public static boolean isNamespaceUnconfirmed(Coordination zab) {
         RecipeProcess process = Engine.of(zab).process();
         return process.application().isNamed()
-                && process.isActive(Feature.APPLICATIONS)
+                && process.isActive(Feature.LAPSING_OWNERS)
                 && (!process.callLocked(() ->
-                                process.views().isAnnounced(process.session().id(), false))
+                                process.views().isAnnounced(process.session().id()))
                         || checkNamespace(process).first(View.Amount.class).isEmpty());
     }
 

@@ -27,7 +27,6 @@ import io.zab.recipes.internal.process.lock.LockHandle;
 import io.zab.recipes.internal.process.lock.LockRequests;
 import io.zab.recipes.internal.process.lock.ThreadOwnedLock;
 import io.zab.recipes.internal.process.queue.Consumers;
-import io.zab.recipes.internal.process.queue.KeyOrder;
 import io.zab.recipes.internal.process.queue.QueueHandle;
 import io.zab.recipes.internal.process.work.WorkGroups;
 import io.zab.recipes.job.JobControl;
@@ -62,7 +61,6 @@ public final class Engine {
     private final Latches latches;
     private final Jobs jobs;
     private final Consumers consumers;
-    private final KeyOrder keyOrder = new KeyOrder();
 
     public Engine(RecipeProcess process) {
         this.process = process;
@@ -185,7 +183,7 @@ public final class Engine {
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options, Scope scope) {
         process.host().warmUp(Recipe.QUEUE);
-        return new QueueHandle<>(process, consumers, keyOrder, scope, name, codec, options);
+        return new QueueHandle<>(process, consumers, scope, name, codec, options);
     }
 
     public ConfigStore config() {

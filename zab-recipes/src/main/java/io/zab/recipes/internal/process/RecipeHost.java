@@ -164,7 +164,7 @@ public interface RecipeHost extends Platform {
 
     /** Returns whether this process has yet to learn the active version, and holds every write back until it has. */
     default boolean isLearningVersion() {
-        return activeVersion() == 0 && !isSuspended();
+        return activeVersion() == 0 || !hasCaughtUp();
     }
 
     /** See {@link MountHost#requestVersion}. */

@@ -11,51 +11,63 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Holds operations back until a version of the mount is active, and asks for its activation meanwhile. The node itself
- * would hold all later records back behind such a record, including those that keep the session alive. All methods but
- * {@link #isOpen} and {@link #isHeld} run under the monitor.
+ * would hold all later records back behind such a record, including those that keep the session alive. A method runs under the
+ * monitor, unless it allows any thread.
+ *
+ * <p>A process writes only the records of this release and the previous one. One gate therefore stands for all versions up to
+ * {@link #PREVIOUS_RELEASE}, and is closed only in a cluster with older data whose upgrade is not finished.
  */
 public final class VersionGate {
+    /** The mount version of the previous release. */
+    public static final int PREVIOUS_RELEASE = 9;
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private record Waiting(Outbox.Waiter waiter, long untilNanos, boolean failsIfHeld) {}
+    private record Waiting(Outbox.Waiter waiter, long untilNanos) {}
 
     private final RecipeProcess process;
     private final int version;
-    private final String release;
+    private final String need;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private volatile boolean polling;
 
-    /** @param release the first release of zab that has the version */
-    VersionGate(RecipeProcess process, int version, String release) {
+    /** @param need what an error says of a call that cannot pass */
+    VersionGate(RecipeProcess process, int version, String need) {
         this.version = version;
-        this.release = release;
+        this.need = need;
         this.process = process;
     }
 
     /** Returns whether a record of this version may be proposed at once. Any thread. */
     public boolean isOpen() {
-        return process.host().activeVersion() >= version && !polling;
+        return isActive() && !polling;
+    }
+
+    /**
+     * Like {@link #isOpen}, even if operations still wait. A starting process assumes the previous release, so that its host
+     * keeps the first calls in order. Any thread.
+     */
+    boolean isActive() {
+        return process.host().activeVersion() >= version
+                || (version == PREVIOUS_RELEASE && process.host().isLearningVersion());
     }
 
     /** Returns whether the version waits for an operator. Any thread. */
     public boolean isHeld() {
-        return process.host().activeVersion() < version && process.host().heldUpgrade() != null;
+        return !isActive() && process.host().heldUpgrade() != null;
+    }
+
+    /** Returns why a record of this version must wait. Any thread. */
+    public String describeClosed() {
+        return need + process.host().describeInactiveVersion();
     }
 
     /**
      * Calls the waiter with null once the version is active, possibly before this method returns. After the propose timeout
-     * it gets an exception that names the nodes which hold the version back. Waiters are called in order.
+     * it gets an exception that names the nodes which hold the version back, and at once if the version waits for an operator.
+     * Waiters are called in order.
      */
     public void whenOpen(Outbox.Waiter waiter) {
-        enter(waiter, false);
-    }
-
-    /** Like {@link #whenOpen}, for a call of the application. It fails at once while the version waits for an operator. */
-    public void whenOpenUnlessHeld(Outbox.Waiter waiter) {
-        enter(waiter, true);
-    }
-
-    private void enter(Outbox.Waiter waiter, boolean failsIfHeld) {
         if (process.isClosed()) {
             waiter.done(process.closedException());
         } else if (isOpen()) {
@@ -66,8 +78,7 @@ public final class VersionGate {
         } else {
             waiting.add(new Waiting(
                     waiter,
-                    process.scheduler().now() + Checks.nanos(process.settings().proposeTimeout()),
-                    failsIfHeld));
+                    process.scheduler().now() + Checks.nanos(process.settings().proposeTimeout())));
             if (!polling) {
                 polling = true;
                 poll();
@@ -76,7 +87,7 @@ public final class VersionGate {
     }
 
     private void poll() {
-        boolean active = process.host().activeVersion() >= version;
+        boolean active = isActive();
         long now = process.scheduler().now();
         while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
             waiting.removeFirst()
@@ -89,8 +100,8 @@ public final class VersionGate {
         }
         String hold = process.host().heldUpgrade();
         if (hold != null) {
-            List<Waiting> calls = waiting.stream().filter(Waiting::failsIfHeld).toList();
-            waiting.removeIf(Waiting::failsIfHeld);
+            List<Waiting> calls = List.copyOf(waiting);
+            waiting.clear();
             calls.forEach(call -> call.waiter().done(new NotAppliedException(explain(hold))));
         }
         polling = !waiting.isEmpty();
@@ -102,10 +113,7 @@ public final class VersionGate {
 
     private String explain(String obstacle) {
         // A node that is not ready may not know the active version, so the release is not the cause.
-        String feature = process.host().notReadyReason() == null
-                ? "this feature of zab " + release + " is unavailable, because "
-                : "";
-        return "Not applied: " + feature + obstacle;
+        return "Not applied: " + (process.host().notReadyReason() == null ? need : "") + obstacle;
     }
 
     void failAll(RuntimeException failure) {

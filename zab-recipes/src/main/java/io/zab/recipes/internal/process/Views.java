@@ -35,7 +35,7 @@ public interface Views {
     @Nullable
     Session session(long id);
 
-    boolean isAnnounced(long session, boolean withOrigin);
+    boolean isAnnounced(long session);
 
     boolean hasClaim(ClaimId claim);
 

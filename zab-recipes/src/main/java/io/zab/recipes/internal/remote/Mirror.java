@@ -168,7 +168,7 @@ final class Mirror implements Views {
     }
 
     @Override
-    public boolean isAnnounced(long session, boolean withOrigin) {
+    public boolean isAnnounced(long session) {
         return own.announced().contains(session);
     }
 

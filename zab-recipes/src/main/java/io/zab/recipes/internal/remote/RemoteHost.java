@@ -191,7 +191,6 @@ public final class RemoteHost implements RecipeHost {
 
     /** Fails the waiting calls, because the cluster serves no client until an operator acts. */
     void onUpgradeHeld(String problem) {
-        learningVersion = false;
         UpgradeHeldException refusal = new UpgradeHeldException(problem);
         commands.refuse(refusal);
         reads.refuse(refusal);

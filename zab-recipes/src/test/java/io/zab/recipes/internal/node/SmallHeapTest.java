@@ -270,7 +270,7 @@ class SmallHeapTest {
     @Test
     @Tag("long")
     void largeHeapIsCollectedOnlyOnAFollowerThatHasNotServed() {
-        cluster = ScriptedCluster.atVersion(3);
+        cluster = ScriptedCluster.withRulesOf(3);
         startAll(65 * KIB);
         for (int i = 0; i < 80_000; i++) {
             var _ = cluster.zab(1).config().put("k" + i, new byte[0]);
@@ -296,7 +296,7 @@ class SmallHeapTest {
 
     @Test
     void clusterThatIsTooSmallAtItsUpgradeServesAndRefusesNewData() {
-        cluster = ScriptedCluster.atVersion(3);
+        cluster = ScriptedCluster.withRulesOf(3);
         startAll(400);
         fillTo(500, 10_000);
         cluster.advance(CHECKS);
@@ -325,7 +325,7 @@ class SmallHeapTest {
 
     /** Upgrades a backlog of small messages that is a fifth above the estimate, and takes half of its charges. */
     private void upgradeBacklogThatFits() {
-        cluster = ScriptedCluster.atVersion(3);
+        cluster = ScriptedCluster.withRulesOf(3);
         liveBytes = () -> (3200 / 3 * 2 - 400) * KIB + state().footprint() / 2;
         startAll(400);
         ALL.forEach(id -> cluster.node(id).garbageBytes = 3200 * KIB);
@@ -490,7 +490,7 @@ class SmallHeapTest {
     @ParameterizedTest
     @ValueSource(ints = {350, 402, 440, 480})
     void embeddedNodesCollectOnceAtAnUpgradeOnlyIfTheirBacklogExceedsTheEstimate(int backlogKib) {
-        cluster = ScriptedCluster.atVersion(3);
+        cluster = ScriptedCluster.withRulesOf(3);
         embedded = true;
         liveBytes = () -> 0;
         startAll(1000);

@@ -68,7 +68,7 @@ class ChargesTest {
     @CsvSource({"5, 1, false", "5, 1, true", "5, 2, false", "5, 2, true", "4, 1, false", "4, 2, false"})
     void heapThatFailedMessagesTakeWasChargedAtTheirOffers(int version, int maxAttempts, boolean distinct)
             throws IOException {
-        ScriptedCluster cluster = ScriptedCluster.atVersion(version);
+        ScriptedCluster cluster = ScriptedCluster.withRulesOf(version);
         cluster.node(2).connected = false;
         cluster.node(3).connected = false;
         Engine zab = cluster.zab(1);
@@ -105,7 +105,7 @@ class ChargesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void footprintCoversTheCrashCountsOfDeadAndWaitingMessages(int maxAttempts) throws IOException {
-        ScriptedCluster cluster = ScriptedCluster.atVersion(5);
+        ScriptedCluster cluster = ScriptedCluster.withRulesOf(5);
         cluster.node(2).connected = false;
         cluster.node(3).connected = false;
         Engine zab = cluster.zab(1);

@@ -34,7 +34,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,9 +53,6 @@ public final class SendBuffer implements AutoCloseable {
 
     /** Trace contexts have this fraction of the buffer's size for themselves, so that they never keep a message out. */
     private static final int TRACE_DIVISOR = 4;
-
-    /** With its timer, its trace's row and a new queue, a message takes at most this multiple of its reservation. */
-    private static final int COST_FACTOR_MAX = 5;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -143,19 +139,6 @@ public final class SendBuffer implements AutoCloseable {
         });
     }
 
-    /** Lets a request outside a transaction spend the process's start here, where it can still get its trace context. */
-    public void awaitVersion(PreparedRequest request) {
-        if (!request.awaitsVersion()) {
-            return;
-        }
-        locked(() -> {
-            if (!await(timeoutNanos, () -> !request.awaitsVersion() || availability.hasStopped())) {
-                throw new DeadlinePassedException("Not applied within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                        + " ms. Cause: " + request.describeUnknownVersion());
-            }
-        });
-    }
-
     /** Reserves memory or throws. The caller must later release, drop or deliver the request. */
     void reserve(PreparedRequest request) {
         if (request instanceof PreparedOffer offer) {
@@ -219,13 +202,6 @@ public final class SendBuffer implements AutoCloseable {
         OfferForecast.refresh(offers);
         offers.forEach(PreparedOffer::requireSuitableQueue);
         locked(() -> {
-            if (dropTracesIfTight(offers)) {
-                List<Attempt> traced = List.copyOf(round);
-                await(
-                        timeoutNanos,
-                        () -> traced.stream().allMatch(each -> each.outcome().isDone()));
-                unlocked(() -> OfferForecast.refresh(offers));
-            }
             requireCapacity(offers);
             if (closing) {
                 throw new NodeClosedException("Not applied: the application is shutting down. Use another instance");
@@ -234,30 +210,6 @@ public final class SendBuffer implements AutoCloseable {
                 throw new NotAppliedException(String.valueOf(rejection.getMessage()));
             }
         });
-    }
-
-    /**
-     * Drops the traces of all buffered messages if the cluster cannot evict traces yet, and is close to a limit.
-     *
-     * @param offers those of one transaction
-     */
-    private boolean dropTracesIfTight(List<PreparedOffer> offers) {
-        long bytes = COST_FACTOR_MAX * reservedBytes + traceBytes;
-        Set<String> queues = new HashSet<>();
-        if (offers.stream()
-                .noneMatch(offer -> traceBytes > 0 && queues.add(offer.queue()) && offer.lacksRoomForTraces(bytes))) {
-            return false;
-        }
-        Stream<PreparedRequest> buffered = backlogs.values().stream()
-                .flatMap(backlog -> backlog.entries.stream())
-                .map(Entry::request);
-        Stream.concat(buffered, offers.stream()).forEach(request -> {
-            if (request instanceof PreparedOffer offer) {
-                traceBytes -= traceBytes(offer);
-                offer.setTrace("");
-            }
-        });
-        return true;
     }
 
     /** Each queue must hold its offers, and the memory must hold those of all queues without a consumer together. */
@@ -326,7 +278,6 @@ public final class SendBuffer implements AutoCloseable {
         Receipt receipt = new Receipt();
         Set<String> queues = new HashSet<>();
         locked(() -> {
-            dropTracesIfTight(Backlog.offersOf(requests));
             for (PreparedRequest request : requests) {
                 endCommit(request);
                 Backlog backlog = backlogs.computeIfAbsent(request.queue(), Backlog::new);
@@ -412,9 +363,6 @@ public final class SendBuffer implements AutoCloseable {
                 .sorted(Comparator.comparingLong(Entry::sequence))
                 .limit(max)
                 .toList();
-        if (due.stream().anyMatch(entry -> entry.request().awaitsVersion())) {
-            return; // The whole round waits, so that it keeps its order.
-        }
         for (Entry entry : due) {
             CompletableFuture<?> result = entry.request()
                     .submitWithoutDeadline(

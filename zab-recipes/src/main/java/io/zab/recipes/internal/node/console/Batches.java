@@ -5,7 +5,6 @@ import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -15,10 +14,10 @@ final class Batches<T> {
     private final CompletableFuture<Long> result = new CompletableFuture<>();
     private final RecipeProcess process;
     private final Iterator<T> entries;
-    private final Function<Iterator<T>, List<Command>> nextBatch;
+    private final Function<Iterator<T>, Command> nextBatch;
 
-    /** @param nextBatch consumes at least one entry. The result of each of its commands is a count or a boolean */
-    Batches(RecipeProcess process, Iterator<T> entries, Function<Iterator<T>, List<Command>> nextBatch) {
+    /** @param nextBatch consumes at least one entry. The result of its command is a count or a boolean */
+    Batches(RecipeProcess process, Iterator<T> entries, Function<Iterator<T>, Command> nextBatch) {
         this.process = process;
         this.entries = entries;
         this.nextBatch = nextBatch;
@@ -35,15 +34,10 @@ final class Batches<T> {
             result.complete(changed);
             return;
         }
-        List<Command> batch = nextBatch.apply(entries);
-        CompletableFuture<Long> total = CompletableFuture.completedFuture(changed);
-        for (Command command : batch) {
-            total = propose(command).thenCombine(total, Long::sum);
-        }
+        CompletableFuture<Long> total = propose(nextBatch.apply(entries)).thenApply(count -> changed + count);
         var _ = total.thenAcceptAsync(this::proceed, process.host()::dispatch).whenComplete((_, failure) -> {
             if (failure != null) {
-                boolean only = changed == 0 && batch.size() == 1;
-                result.completeExceptionally(only ? failure : stopped(changed, failure));
+                result.completeExceptionally(changed == 0 ? failure : stopped(changed, failure));
             }
         });
     }

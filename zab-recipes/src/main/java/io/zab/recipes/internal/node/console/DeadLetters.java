@@ -1,10 +1,7 @@
 package io.zab.recipes.internal.node.console;
 
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.command.Command;
-import io.zab.recipes.internal.format.command.DeleteBatch;
-import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.RetryCommand;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeProcess;
@@ -22,8 +19,6 @@ import java.util.stream.Stream;
  * @param seen the list's zxid. A message that died later is left out, so a redriven one is never selected again
  */
 public record DeadLetters(String queue, String filter, long seen) {
-    /** Before mount version 5, each letter needs a record. A {@link DeleteBatch} would also delete one that was redriven. */
-    private static final int RECORDS_IN_FLIGHT_MAX = 256;
     /** Keeps a record small enough for the priority lane, so that it gets through beside an import. */
     private static final int IDS_MAX = 400;
     /** Exceeds the encoding of a batch without ids. */
@@ -44,14 +39,9 @@ public record DeadLetters(String queue, String filter, long seen) {
                         new Batches<>(process, ids(tables).iterator(), ids -> nextBatch(process, ids, redrive)).run());
     }
 
-    private List<Command> nextBatch(RecipeProcess process, Iterator<Long> ids, boolean redrive) {
-        if (process.gate(Feature.MESSAGE_NOTES).isOpen()) {
-            int fit = (process.settings().payloadBytesMax().getAsInt() - OVERHEAD_BYTES) / Long.BYTES;
-            return List.of(new RetryCommand.ClearDead(queue, redrive, seen, next(ids, Math.min(fit, IDS_MAX))));
-        }
-        return next(ids, RECORDS_IN_FLIGHT_MAX).stream()
-                .<Command>map(id -> redrive ? new QueueCommand.Redrive(queue, id) : new QueueCommand.Discard(queue, id))
-                .toList();
+    private Command nextBatch(RecipeProcess process, Iterator<Long> ids, boolean redrive) {
+        int fit = (process.settings().payloadBytesMax().getAsInt() - OVERHEAD_BYTES) / Long.BYTES;
+        return new RetryCommand.ClearDead(queue, redrive, seen, next(ids, Math.min(fit, IDS_MAX)));
     }
 
     private static List<Long> next(Iterator<Long> ids, int max) {

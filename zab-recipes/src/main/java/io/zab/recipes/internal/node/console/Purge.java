@@ -95,7 +95,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
         return node.process().read(() -> true, _ -> true).thenCompose(_ -> {
             Iterator<Inventory.Item> items =
                     matches(node, seen).filter(Inventory.Item::deletable).iterator();
-            return new Batches<>(node.process(), items, rest -> List.of(nextBatch(node, rest))).run();
+            return new Batches<>(node.process(), items, rest -> nextBatch(node, rest)).run();
         });
     }
 

@@ -100,7 +100,7 @@ public final class Publisher {
                 own,
                 own.stream()
                         .map(Session::id)
-                        .filter(id -> views.isAnnounced(id, true))
+                        .filter(id -> views.isAnnounced(id))
                         .toList());
     }
 

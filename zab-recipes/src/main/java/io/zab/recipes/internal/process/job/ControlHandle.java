@@ -3,7 +3,6 @@ package io.zab.recipes.internal.process.job;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
@@ -107,7 +106,7 @@ public class ControlHandle implements JobControl {
                 Boolean.class::cast);
     }
 
-    /** Reads first, so that a mistyped name neither creates a job nor activates version 2 of the mount. */
+    /** Reads first, so that a mistyped name creates no job. */
     final CompletableFuture<Void> control(Action action, boolean mustExist) {
         return changeAfterRead(
                 (status, completion) -> {
@@ -115,9 +114,7 @@ public class ControlHandle implements JobControl {
                         completion.complete(JobRow.unknown(name), null);
                     } else {
                         // The job may be removed before the record is applied.
-                        boolean guarded = mustExist
-                                && action == Action.PAUSE
-                                && process.views().has(Feature.PAUSE_EXISTING);
+                        boolean guarded = mustExist && action == Action.PAUSE;
                         JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
                         propose(Records.encode(command), completion);
                     }
@@ -126,7 +123,7 @@ public class ControlHandle implements JobControl {
     }
 
     private void propose(byte[] record, RecipeHost.Completion completion) {
-        process.gate(Feature.JOBS).whenOpenUnlessHeld(failure -> {
+        process.gate().whenOpen(failure -> {
             if (failure == null) {
                 process.host()
                         .propose(

@@ -6,12 +6,10 @@ import io.zab.NodeClosedException;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.ReleaseWaits;
 import io.zab.recipes.internal.process.Scheduler;
@@ -163,17 +161,17 @@ public final class Jobs implements StateListener {
                 .filter(newer -> newer.isServing() && newer.conflict() == null);
     }
 
-    /** Waits for mount version 2. A runner that was refused proposes nothing while the job has the other owner. */
-    void whenJoinable(LocalRunner runner, Outbox.Waiter waiter) {
+    /** Returns why a runner that was refused must propose nothing: the job still has the other owner. Otherwise null. */
+    @Nullable
+    Refusal checkJoin(LocalRunner runner) {
         Refusal refusal = foreignOwner(runner).map(View.ForeignOwner::refusal).orElse(null);
         if (refusal != null && nextConflictErrorAt.containsKey(runner.name)) {
-            waiter.done(refusal.toException());
-        } else {
-            if (nextConflictErrorAt.remove(runner.name) != null) {
-                LOG.info("No other application owns {} any more, so this node will run it", JobRow.named(runner.name));
-            }
-            process.gate(Feature.JOBS).whenOpen(waiter);
+            return refusal;
         }
+        if (nextConflictErrorAt.remove(runner.name) != null) {
+            LOG.info("No other application owns {} any more, so this node will run it", JobRow.named(runner.name));
+        }
+        return null;
     }
 
     void remove(LocalRunner runner) {

@@ -68,7 +68,6 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     /** The operation in flight, which must end before the next one begins. */
     private enum Step {
         NONE,
-        AWAITING_VERSION,
         JOINING,
         CONSULTING_SCHEDULE,
         PROPOSING
@@ -200,19 +199,17 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         if (!jobs.slots.acquire(this)) {
             return;
         }
-        step = Step.AWAITING_VERSION;
-        jobs.whenJoinable(this, failure -> {
-            stopIfNodeClosed();
-            if (mode != Mode.SERVING) {
-                endStep(0);
-            } else if (failure != null) {
-                jobs.warnOfDelay(this, failure);
-                endStep(SLOW_RETRY_NANOS);
-            } else {
-                step = Step.JOINING;
-                process.claims().add(this);
-            }
-        });
+        Refusal conflict = jobs.checkJoin(this);
+        stopIfNodeClosed();
+        if (mode != Mode.SERVING) {
+            endStep(0);
+        } else if (conflict != null) {
+            jobs.warnOfDelay(this, conflict.toException());
+            endStep(SLOW_RETRY_NANOS);
+        } else {
+            step = Step.JOINING;
+            process.claims().add(this);
+        }
     }
 
     @Override

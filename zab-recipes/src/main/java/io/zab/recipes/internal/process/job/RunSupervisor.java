@@ -5,7 +5,6 @@ import static io.zab.recipes.internal.process.RecipeLog.LOG;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.View;
@@ -117,7 +116,7 @@ final class RunSupervisor {
 
     /** The runner no longer follows its claim. Its last start may still win, or have won unseen. */
     void onClaimEnd(String because) {
-        if (!starting.isNone() && canGiveBack()) {
+        if (!starting.isNone()) {
             giveBack(starting, lastToken + 1, Long.MAX_VALUE, Outbox.Waiter.NONE);
         }
         starting = ClaimId.NONE;
@@ -125,10 +124,6 @@ final class RunSupervisor {
             active.hold().lose();
             interrupt(because);
         }
-    }
-
-    private boolean canGiveBack() {
-        return process.isActive(Feature.UNLAUNCHED_RUNS);
     }
 
     void giveBack(ClaimId runner, long fromToken, long toToken, Outbox.Waiter waiter) {
@@ -245,6 +240,6 @@ final class RunSupervisor {
             run.hold().lose();
             outcome = Outcome.INTERRUPTED;
         }
-        listener.onRunEnd(run, launched || !canGiveBack() ? outcome : null, failure);
+        listener.onRunEnd(run, launched ? outcome : null, failure);
     }
 }

@@ -157,7 +157,7 @@ final class ForcedReleases implements StateListener {
     /** Proposes under the monitor, so it never waits for capacity. */
     private void propose(Command command, Completion completion) {
         byte[] record = Records.encode(command);
-        process.gate(Records.versionOf(record)).whenOpenUnlessHeld(failure -> {
+        process.gateOf(record).whenOpen(failure -> {
             if (failure == null) {
                 process.host()
                         .propose(

@@ -8,7 +8,6 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +132,7 @@ public final class LockRequests implements FencedSemaphore {
         Refusal refusal = Checks.range("the number of permits", permits, 1, capacity);
         return refusal != null
                 ? ZabFuture.failed(refusal.toException())
-                : new Request<>(permits, waitNanos, prompt, result).startWhenSupported();
+                : new Request<>(permits, waitNanos, prompt, result).start();
     }
 
     /** A wait that becomes a hold. It stays tracked while it is held, so that it learns of the session's end. */
@@ -152,28 +150,6 @@ public final class LockRequests implements FencedSemaphore {
             super(LockRequests.this.process, LockRequests.this.name, waitNanos, prompt);
             this.permits = permits;
             this.result = result;
-        }
-
-        /** A request with a payload waits for version 2 of the mount. */
-        CompletableFuture<T> startWhenSupported() {
-            if (payload == null || process.gate(Feature.ELECTION_PAYLOADS).isOpen()) {
-                return start();
-            }
-            process.runLocked(() -> process.gate(Feature.ELECTION_PAYLOADS).whenOpenUnlessHeld(failure -> {
-                if (failure != null) {
-                    fail(failure);
-                } else if (!future.isDone()) {
-                    CompletableFuture<T> started = start();
-                    try {
-                        if (!started.equals(future)) {
-                            started.join();
-                        }
-                    } catch (CompletionException rejected) { // An overloaded node returns another, failed future.
-                        fail(Objects.requireNonNull(rejected.getCause()));
-                    }
-                }
-            }));
-            return future;
         }
 
         @Override

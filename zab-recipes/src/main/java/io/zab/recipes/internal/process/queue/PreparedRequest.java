@@ -2,7 +2,6 @@ package io.zab.recipes.internal.process.queue;
 
 import io.zab.MountHost;
 import io.zab.recipes.internal.process.RecipeProcess;
-import io.zab.recipes.internal.process.VersionGate;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +26,6 @@ public abstract sealed class PreparedRequest permits PreparedOffer, PreparedChan
     /** Estimates the heap that the request takes, here or in its queue, without a trace context. */
     public abstract long heapBytes();
 
-    /** Returns whether submitting the request now would drop its trace context, and would not get it applied any sooner. */
-    public boolean awaitsVersion() {
-        return false;
-    }
-
-    /** Returns why the process does not know the active version. */
-    public final String describeUnknownVersion() {
-        return process.host().describeInactiveVersion();
-    }
-
     /** Submits the request with the propose timeout. */
     public abstract CompletableFuture<?> submit();
 
@@ -49,16 +38,14 @@ public abstract sealed class PreparedRequest permits PreparedOffer, PreparedChan
      */
     public abstract CompletableFuture<?> submitWithoutDeadline(MountHost.Lane lane, boolean unbounded);
 
-    /** Returns the gate of the mount version that the request needs; null if any will do. */
-    abstract @Nullable VersionGate gate();
-
     /** Returns why the request is not supported. */
-    public abstract String describeUnsupported();
+    public final String describeUnsupported() {
+        return process.gate().describeClosed();
+    }
 
     /** Returns whether the mount version that the request needs is active, and otherwise asks for it. */
     public final boolean isSupported() {
-        VersionGate gate = gate();
-        if (gate == null || gate.isOpen()) {
+        if (process.gate().isOpen()) {
             return true;
         }
         process.host().requestVersion();
@@ -67,7 +54,6 @@ public abstract sealed class PreparedRequest permits PreparedOffer, PreparedChan
 
     /** Returns whether the request stays unsupported until an operator acts. */
     public final boolean isHeld() {
-        VersionGate gate = gate();
-        return gate != null && gate.isHeld();
+        return process.gate().isHeld();
     }
 }

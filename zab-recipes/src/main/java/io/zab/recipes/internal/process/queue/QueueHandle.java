@@ -57,7 +57,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     private final RecipeProcess process;
     private final Consumers consumers;
-    private final KeyOrder order;
     private final Scope scope;
     private final String name;
     private final Codec<T> codec;
@@ -67,7 +66,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     public QueueHandle(
             RecipeProcess process,
             Consumers consumers,
-            KeyOrder order,
             Scope scope,
             String name,
             Codec<T> codec,
@@ -75,7 +73,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         Checks.require(Checks.name("name", name));
         this.process = process;
         this.consumers = consumers;
-        this.order = order;
         this.scope = scope;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
@@ -131,14 +128,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         String key = options.key().orElse(null);
         Long millis = time == null ? null : toMillis(time);
         if (key == null) {
-            return new PreparedOffer(requests, order, offer, null, millis);
+            return new PreparedOffer(requests, offer, null, millis);
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
         Refusal badKey = OwnBoundsCommand.checkKey(key, retentionNanos);
         if (badKey != null) {
             throw badKey.toException();
         }
-        return new PreparedOffer(requests, order, offer, new PreparedOffer.Key(key, retentionNanos, maxKeys), millis);
+        return new PreparedOffer(requests, offer, new PreparedOffer.Key(key, retentionNanos, maxKeys), millis);
     }
 
     private static @Nullable Refusal checkTime(@Nullable Instant time, Duration delay) {
@@ -204,7 +201,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         requireOutsideApply();
         Checks.require(Checks.name("key", Objects.requireNonNull(change.key(), "key")));
         consumers.beforeRequestForReadyMessage(name);
-        return new PreparedChange(requests, order, change);
+        return new PreparedChange(requests, change);
     }
 
     @Override
@@ -265,15 +262,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         @Override
         protected byte[] command(ClaimId claim) {
             return requests.take(claim, leaseNanos, queues(), false);
-        }
-
-        @Override
-        protected void onRefused(Refusal refusal) {
-            if (refusal.cause() != Refusal.Cause.OTHER_BOUNDS) {
-                super.onRefused(refusal);
-            } else if (decide()) {
-                requests.versionOne.afterConflict(this::continueWaiting);
-            }
         }
 
         @Override

@@ -11,7 +11,6 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
@@ -120,22 +119,8 @@ final class LocalWorker extends Claim implements Worker, BackgroundWork {
 
     // ---- Membership
 
-    /** Asks to join. A worker with a name first waits for version 2 of the mount. */
     void join() {
-        if (name == null) {
-            process.claims().add(this);
-            return;
-        }
-        process.gate(Feature.NAMED_WORKERS).whenOpen(failure -> {
-            if (draining) {
-                return;
-            }
-            if (failure == null) {
-                process.claims().add(this);
-            } else {
-                fail(failure);
-            }
-        });
+        process.claims().add(this);
     }
 
     @Override

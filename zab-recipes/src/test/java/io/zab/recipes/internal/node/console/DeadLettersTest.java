@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeadLettersTest {
@@ -23,7 +22,7 @@ class DeadLettersTest {
     private FailingQueue queue;
 
     private void start(int version, int letters) {
-        cluster = ScriptedCluster.atVersion(version);
+        cluster = ScriptedCluster.withRulesOf(version);
         queue = new FailingQueue(cluster, 1);
         for (int i = 0; i < letters; i++) {
             queue.offerAndFail(Duration.ZERO, "Timeout");
@@ -35,9 +34,9 @@ class DeadLettersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, true, 900", "4, false, 900", "5, true, 3", "5, false, 3"})
-    void onlyTheMatchingLettersThatTheOperatorSawAreCleared(int version, boolean redrive, int records) {
-        start(version, 900);
+    @ValueSource(booleans = {true, false})
+    void onlyTheMatchingLettersThatTheOperatorSawAreCleared(boolean redrive) {
+        start(Records.VERSION, 900);
         queue.offerAndFail(Duration.ZERO, "Invalid");
         long seen = queue.seen();
         queue.offerAndFail(Duration.ZERO, "Timeout");
@@ -46,16 +45,15 @@ class DeadLettersTest {
 
         assertThat(cluster.await(clear(redrive, "timeout", seen))).isEqualTo(900);
 
-        assertThat(cluster.logSize() - before).isEqualTo(records);
+        assertThat(cluster.logSize() - before).isEqualTo(3);
         assertThat(queue.stats())
                 .extracting(QueueStats::ready, QueueStats::dead)
                 .containsExactly(redrive ? 901 : 1, 2);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void discardKeepsALetterThatIsRedrivenMeanwhile(int version) {
-        start(version, 500);
+    @Test
+    void discardKeepsALetterThatIsRedrivenMeanwhile() {
+        start(Records.VERSION, 500);
         long last = queue.offerAndFail(Duration.ZERO, "Timeout");
         CompletableFuture<Long> discarded = clear(false, "", queue.seen());
         cluster.node(2).callbacksBlocked = true;

@@ -97,7 +97,7 @@ class FailuresWhenFullTest {
 
     @Test
     void restoredNodeAccountsAlikeWhileAFullClusterDrainsAcrossTheUpgrade() throws IOException {
-        ScriptedCluster old = ScriptedCluster.atVersion(4);
+        ScriptedCluster old = ScriptedCluster.withRulesOf(4);
         FailingQueue queue = new FailingQueue(old, 2);
         for (int i = 0; i < 20; i++) {
             queue.offerAndFail(Duration.ZERO, CAUSE);

@@ -96,14 +96,11 @@ class QueueListsTest {
     }
 
     @Test
-    void heldClusterRefusesToRetryNowUntilItIsUpgraded() {
-        FailingQueue held = new FailingQueue(ScriptedCluster.atVersion(4), 2);
-        held.cluster.hold = "run zab finish-upgrade";
+    void retryFromVersion4HasNoNotesAndCanBeStartedAfterTheUpgrade() {
+        FailingQueue held = new FailingQueue(ScriptedCluster.withRulesOf(4), 2);
         long id = held.offerAndFail(HOUR, "Timeout");
 
         assertThat(held.rows("retries").get(0)).containsEntry("cause", "").containsEntry("due", null);
-        assertThatThrownBy(() -> held.cluster.await(held.perform(OperatorAction.RETRY, id)))
-                .hasMessageContaining("finish-upgrade");
 
         held.cluster.completeUpgrade();
         held.cluster.await(held.perform(OperatorAction.RETRY, id));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.VersionGate;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
@@ -20,21 +21,12 @@ class QueueRecordsTest {
     /** The operations are an offer, a take, its nack, a consumer's take and its handler's failure. */
     @ParameterizedTest
     @CsvSource({
-        "1, defaults, 3:Offer 3:Take 3:Nack 3:Take 3:Nack",
-        "1, limited, 3:Offer 3:Take 3:Nack 3:Take 3:Nack",
-        "1, inherited, 3:Offer 3:Take 3:Nack 3:Take 3:Nack",
-        "2, defaults, 19:Offer 19:Take 3:Nack 19:Take 3:Nack",
-        "2, limited, 19:Offer 19:Take 3:Nack 19:Take 3:Nack",
-        "2, inherited, 19:Offer 19:Take 3:Nack 19:Take 3:Nack",
-        "3, defaults, 19:Offer 19:Take 3:Nack 35:ConsumerTake 35:Fail",
-        "3, limited, 19:Offer 19:Take 3:Nack 35:ConsumerTake 35:Fail",
-        "3, inherited, 19:Offer 19:Take 3:Nack 35:ConsumerTake 35:Fail",
-        "4, defaults, 19:Offer 19:Take 3:Nack 35:ConsumerTake 91:FailWithFrames",
-        "4, limited, 19:Offer 67:Take 67:Begin 3:Nack 67:Take 67:Begin 91:FailWithFrames",
-        "4, inherited, 19:Offer 19:Take 3:Nack 35:ConsumerTake 91:FailWithFrames",
+        "defaults, 19:Offer 19:Take 3:Nack 35:ConsumerTake 91:FailWithFrames",
+        "limited, 19:Offer 67:Take 67:Begin 3:Nack 67:Take 67:Begin 91:FailWithFrames",
+        "inherited, 19:Offer 19:Take 3:Nack 35:ConsumerTake 91:FailWithFrames",
     })
-    void eachVersionAndOptionKeepsItsRecords(int version, String kind, String expected) {
-        ScriptedCluster cluster = ScriptedCluster.atVersion(version);
+    void eachOptionKeepsTheRecordsOfThePreviousRelease(String kind, String expected) {
+        ScriptedCluster cluster = ScriptedCluster.atVersion(VersionGate.PREVIOUS_RELEASE);
         QueueOptions options = switch (kind) {
             case "limited" -> QueueOptions.defaults().maxAttempts(5);
             case "inherited" -> QueueOptions.inherited();
