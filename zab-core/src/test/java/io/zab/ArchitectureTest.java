@@ -83,6 +83,7 @@ class ArchitectureTest {
             RUNTIME + ".log",
             RUNTIME + ".ondisk",
             RUNTIME + ".mount",
+            RUNTIME + ".layout",
             RUNTIME + ".request",
             RUNTIME + ".resize",
             RUNTIME + ".status",

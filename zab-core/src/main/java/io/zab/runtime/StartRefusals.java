@@ -6,7 +6,7 @@ import io.zab.message.BootId;
 import io.zab.message.ConfigurationEntry;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.SettingsCheck;
-import io.zab.runtime.mount.LayoutFiles;
+import io.zab.runtime.layout.LayoutFiles;
 import io.zab.runtime.mount.UsedInstances;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.disk.ScratchDisk;

@@ -36,7 +36,7 @@ public record ControlSettings(
 
         /** Whether it is one of zab's own mounts, whose version rises with the library. */
         boolean isZabs() {
-            return own.id() > 255;
+            return own.id() > MountVersion.APPLICATION_ID_MAX;
         }
 
         public boolean needsRequest() {

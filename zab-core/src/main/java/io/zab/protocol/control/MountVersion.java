@@ -20,6 +20,9 @@ import java.util.List;
  * </pre>
  */
 public record MountVersion(int id, String name, int version) {
+    /** The higher ids belong to zab's own modules. */
+    public static final int APPLICATION_ID_MAX = 255;
+
     /** The state machine with mount id 0, which has neither a name nor versions. */
     public static final MountVersion APPLICATION = new MountVersion(0, "", 1);
 

@@ -10,6 +10,7 @@ import io.zab.protocol.WriteBacklog;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.control.Standing;
 import io.zab.protocol.peer.Peer;
+import io.zab.runtime.layout.LayoutGuard;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;

@@ -6,6 +6,7 @@ import io.zab.MountListener;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.layout.MountCodec;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,9 @@ public record MountSpec(
         TypedStateMachine<?, ?> machine,
         MountListener listener,
         boolean hasListener,
-        Consumer<MountHost> attach) {
+        Consumer<MountHost> attach)
+        implements MountCodec {
+    @Override
     public MountVersion descriptor() {
         return new MountVersion(id, name, version);
     }

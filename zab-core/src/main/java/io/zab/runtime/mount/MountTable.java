@@ -10,6 +10,10 @@ import io.zab.VersionedSchema;
 import io.zab.Zxid;
 import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.layout.MountLayouts;
+import io.zab.runtime.layout.OldLayoutFiles;
+import io.zab.runtime.layout.SnapshotLayouts;
+import io.zab.runtime.layout.StoredLayouts;
 import io.zab.runtime.support.Rejection;
 import io.zab.storage.Checkpoint;
 import io.zab.storage.RestoreFailures;
@@ -42,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MountTable {
     /** Higher ids belong to zab's own mounts. */
-    public static final int APPLICATION_ID_MAX = 255;
+    public static final int APPLICATION_ID_MAX = MountVersion.APPLICATION_ID_MAX;
 
     private static final byte[] NO_RESULT = {};
     private static final String LOAD_ADVICE = "Load it with the release that wrote it, or a later one";
@@ -504,7 +508,7 @@ public final class MountTable {
     public void restoreStored(Zxid zxid, int format, DataInputStream in, SnapshotSection.Source again)
             throws IOException {
         OldLayoutFiles files = layoutFiles;
-        layoutsInFile = mount -> files == null ? StoredLayouts.NONE : files.load(zxid, again, mount);
+        layoutsInFile = mount -> files == null ? StoredLayouts.NONE : files.load(zxid, again::open, mount);
         inStoredRestore = true;
         snapshotLacksLayouts = false;
         try {

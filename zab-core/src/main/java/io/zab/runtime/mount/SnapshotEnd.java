@@ -1,5 +1,6 @@
 package io.zab.runtime.mount;
 
+import io.zab.runtime.layout.StoredLayouts;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

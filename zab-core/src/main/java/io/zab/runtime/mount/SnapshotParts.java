@@ -3,6 +3,7 @@ package io.zab.runtime.mount;
 import io.zab.Transaction;
 import io.zab.codec.CodecLayout;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.layout.StoredLayouts;
 import java.io.DataInputStream;
 import java.io.IOException;
 

@@ -2,6 +2,8 @@ package io.zab.runtime.mount;
 
 import io.zab.Snapshot;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.layout.SnapshotLayouts;
+import io.zab.runtime.layout.StoredLayouts;
 import io.zab.storage.BufferedOutput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -11,11 +11,12 @@ import io.zab.record.state.Decision;
 import io.zab.record.state.Patch;
 import io.zab.record.state.RecordState;
 import io.zab.record.state.StateFormat;
+import io.zab.runtime.layout.LayoutCheck;
 import io.zab.runtime.mount.VersionedRestore;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of a replicated record. Any thread may read its latest state. */
@@ -79,21 +80,23 @@ public final class RecordMachine implements TypedStateMachine<Patch, Decision>, 
             throw new IOException("the snapshot is not that of a replicated record."
                     + " If a state machine has used this id, give the record another");
         }
-        List<String> changes = misreadingsOf(Codec.strings().read(in), activeVersion);
-        if (!changes.isEmpty()) {
-            throw new IOException("the record has changed since the snapshot was written, so this release would misread"
-                    + " it. Go back to the previous release. " + String.join(". ", changes));
+        Optional<String> refusal = checkLayout(Codec.strings().read(in), activeVersion);
+        if (refusal.isPresent()) {
+            throw new IOException(refusal.get());
         }
         head = null;
         head = StateFormat.read(in);
         onChange.run();
     }
 
-    private List<String> misreadingsOf(String storedLayout, int activeVersion) {
+    private Optional<String> checkLayout(String storedLayout, int activeVersion) {
+        var check = new LayoutCheck(
+                "the record has changed since the snapshot was written", "it", "Go back to the previous release", null);
         try {
-            return layout.misreadingsOfData(CodecLayout.parse(storedLayout), activeVersion);
+            return check.refusal(layout, CodecLayout.parse(storedLayout), activeVersion);
         } catch (IllegalArgumentException _) {
-            return List.of(); // It has a newer zab's type or an older one's unescaped name, so it proves no change.
+            return Optional
+                    .empty(); // It has a newer zab's type or an older one's unescaped name, so it proves no change.
         }
     }
 

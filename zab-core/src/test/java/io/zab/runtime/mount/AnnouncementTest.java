@@ -6,6 +6,7 @@ import io.zab.PeerId;
 import io.zab.protocol.control.Announcement;
 import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.layout.StoredLayouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

@@ -13,6 +13,7 @@ import io.zab.TypedStateMachine;
 import io.zab.Zxid;
 import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.layout.StoredLayouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

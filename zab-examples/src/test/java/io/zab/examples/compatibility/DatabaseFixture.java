@@ -11,7 +11,7 @@ import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedOnDiskStateMachine;
 import io.zab.ZabNode;
-import io.zab.runtime.admission.LayoutGuard;
+import io.zab.runtime.layout.LayoutGuard;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.support.NodeLog;
 import io.zab.transport.InMemoryNetwork;

@@ -411,7 +411,8 @@ public final class ScriptedCluster {
         this.version = version;
         this.fastRelease = fastRelease;
         // A cluster serves no client before its upgrade, and a client cannot skip the gate.
-        onClients = !skipsGate && Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version >= Feature.CLIENTS.version();
+        onClients =
+                !skipsGate && Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version >= Feature.CLIENTS.version();
         List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }

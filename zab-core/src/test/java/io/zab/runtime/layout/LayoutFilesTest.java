@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import io.zab.codec.CodecLayout;
 import java.util.regex.Matcher;

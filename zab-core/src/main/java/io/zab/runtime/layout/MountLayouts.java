@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import io.zab.codec.CodecLayout;
 import java.io.ByteArrayOutputStream;
@@ -30,16 +30,16 @@ public final class MountLayouts {
      * @param hasLog false if the directory is empty, so that its files describe nothing
      * @param onChange receives the id of a mount that needs a {@link #store}
      */
-    public MountLayouts(LayoutFiles files, List<MountSpec> mounts, boolean hasLog, IntConsumer onChange) {
+    public MountLayouts(LayoutFiles files, List<? extends MountCodec> mounts, boolean hasLog, IntConsumer onChange) {
         this.files = files;
         this.onChange = onChange;
-        for (MountSpec mount : mounts) {
-            CodecLayout own = CodecLayout.of(mount.codec()).orElse(null);
+        for (MountCodec mount : mounts) {
+            CodecLayout own = mount.layout().orElse(null);
             LayoutFile found = own != null && hasLog ? files.read(mount.id()) : null;
             if (own != null && found != null) {
                 stored.put(mount.id(), found);
                 // An older release stops at the activation, and must not hide that version's components from the next.
-                known.put(mount.id(), mount.version() < found.active() ? found : found.withLayout(own));
+                known.put(mount.id(), mount.descriptor().version() < found.active() ? found : found.withLayout(own));
             } else if (own != null) {
                 known.put(mount.id(), new LayoutFile(own, 0, null));
             }
@@ -47,8 +47,8 @@ public final class MountLayouts {
     }
 
     /** Stores the layouts of a release that starts. Call it before the node's threads run. */
-    public void storeAll(List<MountSpec> mounts) {
-        for (MountSpec mount : mounts) {
+    public void storeAll(List<? extends MountCodec> mounts) {
+        for (MountCodec mount : mounts) {
             if (has(mount.id())) {
                 store(mount.id());
             } else {
@@ -70,7 +70,7 @@ public final class MountLayouts {
         List<StoredLayouts.Entry> entries = new ArrayList<>();
         known.forEach((mount, file) -> {
             if (file.active() > 0) {
-                entries.add(new StoredLayouts.Entry(mount, "", file.layout().upTo(file.active())));
+                entries.add(StoredLayouts.Entry.ofCommands(mount, file.layout().upTo(file.active())));
             }
         });
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -114,7 +114,7 @@ public final class MountLayouts {
     }
 
     /** The mount has passed {@link #refusal}, and has read all data up to the activation. */
-    void onActive(int mount, int version) {
+    public void onActive(int mount, int version) {
         update(mount, file -> file.withActive(version));
     }
 
@@ -126,8 +126,7 @@ public final class MountLayouts {
     }
 
     /** Returns why the mount must not apply the activation of this version, or null. */
-    @Nullable
-    String refusal(MountSpec mount, int version, String remedy) {
+    public @Nullable String refusal(MountCodec mount, int version, String remedy) {
         LayoutFile file = known.get(mount.id());
         CodecLayout announced = file == null || version <= file.active() ? null : file.announced();
         return announced == null ? null : files.refusal(mount, announced, version, remedy);

@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -31,9 +31,9 @@ public final class LayoutFiles {
      *
      * @param remedy what to do if the change is a mistake
      */
-    public @Nullable String refusal(List<MountSpec> mounts, String remedy) {
-        for (MountSpec mount : mounts) {
-            LayoutFile file = CodecLayout.of(mount.codec()).isPresent() ? read(mount.id()) : null;
+    public @Nullable String refusal(List<? extends MountCodec> mounts, String remedy) {
+        for (MountCodec mount : mounts) {
+            LayoutFile file = mount.layout().isPresent() ? read(mount.id()) : null;
             String refusal =
                     file == null || file.active() == 0 ? null : refusal(mount, file.layout(), file.active(), remedy);
             if (refusal != null) {
@@ -44,15 +44,15 @@ public final class LayoutFiles {
     }
 
     @Nullable
-    String refusal(MountSpec mount, CodecLayout writer, int activeVersion, String remedy) {
-        List<String> changes = CodecLayout.of(mount.codec()).orElseThrow().misreadingsOfData(writer, activeVersion);
-        if (changes.isEmpty()) {
-            return null;
-        }
-        return "the layout of " + mount.descriptor().label() + " has changed since its version " + activeVersion
-                + " became active, so this release would misread the log. The data is unchanged. " + remedy + ". "
-                + String.join(". ", changes) + ". If this release is the correct one, delete the file "
-                + nameOf(mount.id()) + " in " + disk.describe();
+    String refusal(MountCodec mount, CodecLayout writer, int activeVersion, String remedy) {
+        var check = new LayoutCheck(
+                "the layout of " + mount.descriptor().label() + " has changed since its version " + activeVersion
+                        + " became active",
+                "the log",
+                "The data is unchanged. " + remedy,
+                "delete the file " + nameOf(mount.id()) + " in " + disk.describe());
+        return check.refusal(mount.layout().orElseThrow(), writer, activeVersion)
+                .orElse(null);
     }
 
     /** Returns null if the mount's file is missing, malformed or unreadable. */
@@ -96,7 +96,7 @@ public final class LayoutFiles {
     }
 
     /** Returns the layouts that the commands in the log can have: for each mount the announced one, and the active one. */
-    StoredLayouts readAll() throws IOException {
+    public StoredLayouts readAll() throws IOException {
         List<StoredLayouts.Entry> entries = new ArrayList<>();
         for (String name : disk.list("")) {
             if (!name.matches(PREFIX + "\\d{1,5}")) {
@@ -106,10 +106,10 @@ public final class LayoutFiles {
             LayoutFile file = read(mount);
             CodecLayout announced = file == null ? null : file.announced();
             if (announced != null) {
-                entries.add(new StoredLayouts.Entry(mount, "", announced));
+                entries.add(StoredLayouts.Entry.ofCommands(mount, announced));
             }
             if (file != null && file.active() > 0) {
-                entries.add(new StoredLayouts.Entry(mount, "", file.layout().upTo(file.active())));
+                entries.add(StoredLayouts.Entry.ofCommands(mount, file.layout().upTo(file.active())));
             }
         }
         return new StoredLayouts(entries);

@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import io.zab.Zxid;
 import io.zab.codec.CodecLayout;
@@ -16,6 +16,11 @@ import java.util.zip.CheckedInputStream;
 /** Reads the files in which zab 0.17.0 keeps the layouts of its snapshots. A file that cannot be used fails nothing. */
 public final class OldLayoutFiles {
     private static final String PREFIX = "snapshot-layout-";
+
+    /** Opens a stream on a snapshot's state. */
+    public interface State {
+        InputStream open() throws IOException;
+    }
 
     private final Disk disk;
     private final LayoutFiles files;
@@ -41,7 +46,7 @@ public final class OldLayoutFiles {
     }
 
     /** Returns the layouts of the snapshot that {@code state} opens. A file names no mounts, so all count as the given one's. */
-    StoredLayouts load(Zxid zxid, SnapshotSection.Source state, int mount) throws IOException {
+    public StoredLayouts load(Zxid zxid, State state, int mount) throws IOException {
         String name = PREFIX + HexFormat.of().toHexDigits(zxid.value());
         List<StoredLayouts.Entry> entries = new ArrayList<>();
         long checksum;

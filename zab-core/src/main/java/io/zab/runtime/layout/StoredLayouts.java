@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,56 +11,65 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The layouts with which a snapshot ends. They decide whether this release may read it with a record codec. Immutable. */
-record StoredLayouts(List<Entry> entries) {
-    static final StoredLayouts NONE = new StoredLayouts(List.of());
+public record StoredLayouts(List<Entry> entries) {
+    public static final StoredLayouts NONE = new StoredLayouts(List.of());
 
-    /** @param type the binary name of the codec's class, or empty for the mount's commands */
-    record Entry(int mount, String type, CodecLayout layout) {
-        static Entry of(int mount, Class<?> type) {
+    private static final String REMEDY = "Use the release that wrote the data";
+
+    /** @param type the binary name of the codec's class, or null for the mount's commands */
+    public record Entry(int mount, @Nullable String type, CodecLayout layout) {
+        static Entry ofCommands(int mount, CodecLayout layout) {
+            return new Entry(mount, null, layout);
+        }
+
+        public static Entry of(int mount, Class<?> type) {
             return new Entry(mount, type.getName(), layoutOf(type));
         }
     }
 
-    StoredLayouts {
+    public StoredLayouts {
         entries = entries.stream()
-                .sorted(Comparator.comparingInt(Entry::mount).thenComparing(Entry::type))
+                .sorted(Comparator.comparingInt(Entry::mount)
+                        .thenComparing(Entry::type, Comparator.nullsFirst(Comparator.<String>naturalOrder())))
                 .toList();
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return entries.isEmpty();
     }
 
     /** Writes nothing if there are no layouts. */
-    void write(DataOutputStream out) throws IOException {
+    public void write(DataOutputStream out) throws IOException {
         if (!isEmpty()) {
             out.writeInt(entries.size());
         }
         for (Entry entry : entries) {
             byte[] text = entry.layout().toString().getBytes(UTF_8);
             out.writeShort(entry.mount());
-            out.writeUTF(entry.type());
+            out.writeUTF(Objects.requireNonNullElse(entry.type(), ""));
             out.writeInt(text.length);
             out.write(text);
         }
     }
 
-    static StoredLayouts decode(byte[] encoded) throws IOException {
+    public static StoredLayouts decode(byte[] encoded) throws IOException {
         return read(new DataInputStream(new ByteArrayInputStream(encoded)));
     }
 
     /** Reads what {@link #write} wrote at the end of a stream. */
-    static StoredLayouts read(DataInputStream in) throws IOException {
+    public static StoredLayouts read(DataInputStream in) throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (int left = in.available() > 0 ? in.readInt() : 0; left > 0; left--) {
             int mount = in.readUnsignedShort();
             String type = in.readUTF();
             String text = new String(in.readNBytes(in.readInt()), UTF_8);
             try {
-                entries.add(new Entry(mount, type, CodecLayout.parse(text)));
+                entries.add(new Entry(mount, type.isEmpty() ? null : type, CodecLayout.parse(text)));
             } catch (IllegalArgumentException _) {
                 // A newer zab wrote it, so this version cannot prove a change.
             }
@@ -77,35 +86,31 @@ record StoredLayouts(List<Entry> entries) {
         if (stored.stream().anyMatch(entry -> contentOf(entry.layout()).equals(contentOf(now)))) {
             return Optional.empty();
         }
-        String change =
-                type.getName() + " has changed since the snapshot was written, so this release would misread it";
-        String override = "pass Codec.records a new record whose only component is a " + type.getSimpleName();
+        var check = new LayoutCheck(
+                type.getName() + " has changed since the snapshot was written",
+                "it",
+                REMEDY,
+                "pass Codec.records a new record whose only component is a " + type.getSimpleName());
         // A class of another name may read other bytes, however much it resembles a stored one.
         return stored.stream()
-                .filter(entry -> entry.type().equals(type.getName()))
+                .filter(entry -> type.getName().equals(entry.type()))
                 .findFirst()
-                .flatMap(entry -> refusal(change, override, now.conflictsWith(entry.layout(), version)));
+                .flatMap(entry -> check.refusal(now.conflictsWith(entry.layout(), version)));
     }
 
     /** Returns why the mount must not decode the commands of this version that follow the snapshot in a salvaged backup. */
-    Optional<String> refusalOfCommands(MountSpec mount, int version) {
-        String change = "the commands of " + mount.descriptor().label()
-                + " have changed since the salvaged log was written, so this release would misread them";
-        String override = "delete the file " + LayoutFiles.nameOf(mount.id())
-                + " in the salvaged directory, and salvage it again";
-        return CodecLayout.of(mount.codec())
+    public Optional<String> refusalOfCommands(MountCodec mount, int version) {
+        var check = new LayoutCheck(
+                "the commands of " + mount.descriptor().label() + " have changed since the salvaged log was written",
+                "them",
+                REMEDY,
+                "delete the file " + LayoutFiles.nameOf(mount.id())
+                        + " in the salvaged directory, and salvage it again");
+        return mount.layout()
                 .flatMap(now -> entries.stream()
                         .filter(entry -> entry.mount() == mount.id())
-                        .flatMap(entry ->
-                                refusal(change, override, now.misreadingsOfData(entry.layout(), version)).stream())
+                        .flatMap(entry -> check.refusal(now, entry.layout(), version).stream())
                         .findFirst());
-    }
-
-    private static Optional<String> refusal(String change, String override, List<String> misreadings) {
-        return misreadings.isEmpty()
-                ? Optional.empty()
-                : Optional.of(change + ". Use the release that wrote the data. " + String.join(". ", misreadings)
-                        + ". If this release is the correct one, " + override);
     }
 
     /** Omits the first line, which has the record's name. */

@@ -1,4 +1,4 @@
-package io.zab.runtime.admission;
+package io.zab.runtime.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

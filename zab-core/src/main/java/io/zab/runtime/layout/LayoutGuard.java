@@ -1,4 +1,4 @@
-package io.zab.runtime.admission;
+package io.zab.runtime.layout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,8 +8,6 @@ import io.zab.codec.CodecLayout;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Note;
-import io.zab.runtime.mount.MountLayouts;
-import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.NodeLog;
 import java.io.ByteArrayInputStream;
@@ -70,11 +68,11 @@ public final class LayoutGuard {
     private final NodeLog log;
     private @Nullable EmptyNode emptyNode;
 
-    public LayoutGuard(PeerId self, List<MountSpec> mounts, NodeLog log) {
+    public LayoutGuard(PeerId self, List<? extends MountCodec> mounts, NodeLog log) {
         this.self = self;
         this.log = log;
-        for (MountSpec mount : mounts) {
-            CodecLayout.of(mount.codec())
+        for (MountCodec mount : mounts) {
+            mount.layout()
                     .ifPresent(layout ->
                             own.put(mount.id(), new Own(mount.descriptor().label(), layout, compress(layout))));
         }
@@ -189,11 +187,11 @@ public final class LayoutGuard {
     }
 
     /** Returns whether every known layout equals this node's, so that no command needs a check. */
-    boolean allAgree() {
+    public boolean allAgree() {
         return differing.isEmpty();
     }
 
-    boolean guards(int mount) {
+    public boolean guards(int mount) {
         return own.containsKey(mount);
     }
 
@@ -201,8 +199,7 @@ public final class LayoutGuard {
      * Returns why this observer's updates of an inactive record must fail, or null. They wait instead as soon as one voter has the
      * record, because a rollout may be about to end. A layout too large for a note proves nothing.
      */
-    @Nullable
-    String refusalOfUnknownRecord(int mount, PeerStatus status) {
+    public @Nullable String refusalOfUnknownRecord(int mount, PeerStatus status) {
         Own mine = own.get(mount);
         boolean unknown = mine != null
                 && mine.layout().isOfReplicatedRecord()
@@ -221,7 +218,7 @@ public final class LayoutGuard {
     }
 
     /** Returns whether some peer cannot read the command correctly, while a voter's layouts have not all arrived yet. */
-    boolean isUndecided(int mount, ByteBuffer command, PeerMembers members) {
+    public boolean isUndecided(int mount, ByteBuffer command, PeerMembers members) {
         return (!unableToRead(mount, command, members).isEmpty()
                         || !misreaders(mount, command, members).isEmpty())
                 && members.voters().stream().anyMatch(voter -> !voter.equals(self) && !links.containsKey(voter));
@@ -258,8 +255,7 @@ public final class LayoutGuard {
     }
 
     /** Returns why the command must not be proposed, or null. Warns if fewer nodes will stop or misread it. */
-    @Nullable
-    String refusal(int mount, ByteBuffer command, PeerMembers members) {
+    public @Nullable String refusal(int mount, ByteBuffer command, PeerMembers members) {
         SortedMap<PeerId, Theirs> peers = differing.get(mount);
         Own mine = own.get(mount);
         if (peers == null || mine == null) {

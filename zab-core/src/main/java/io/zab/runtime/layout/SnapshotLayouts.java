@@ -1,7 +1,8 @@
-package io.zab.runtime.mount;
+package io.zab.runtime.layout;
 
 import io.zab.Snapshot;
 import io.zab.codec.CodecWatch;
+import io.zab.protocol.control.MountVersion;
 import io.zab.storage.WholeRestore;
 import java.io.IOException;
 import java.util.HashMap;
@@ -14,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the record codecs of one state machine while its snapshot is written or restored. One thread uses it at a time. */
-final class SnapshotLayouts extends CodecWatch {
+public final class SnapshotLayouts extends CodecWatch {
     /** Provides the layouts that a state machine's snapshot was written with. */
-    interface Source {
+    public interface Source {
         StoredLayouts load(int mount) throws IOException;
     }
 
@@ -31,27 +32,26 @@ final class SnapshotLayouts extends CodecWatch {
     private @Nullable Class<?> reading;
 
     /** Creates one that accepts every read. */
-    SnapshotLayouts(int mount) {
+    public SnapshotLayouts(int mount) {
         this(mount, _ -> StoredLayouts.NONE);
     }
 
     /** @param source is called at the first read with a record codec, because it needs another pass over the snapshot */
-    SnapshotLayouts(int mount, Source source) {
+    public SnapshotLayouts(int mount, Source source) {
         this.mount = mount;
         this.source = source;
     }
 
     /** Returns the layouts that these state machines have written with. zab's own mounts version their snapshots instead. */
-    static StoredLayouts writtenBy(List<SnapshotLayouts> machines) {
+    public static StoredLayouts writtenBy(List<SnapshotLayouts> machines) {
         return new StoredLayouts(machines.stream()
-                .filter(machine -> machine.mount <= MountTable.APPLICATION_ID_MAX)
+                .filter(machine -> machine.mount <= MountVersion.APPLICATION_ID_MAX)
                 .flatMap(machine -> machine.written.stream().map(type -> StoredLayouts.Entry.of(machine.mount, type)))
                 .toList());
     }
 
     /** Watches {@code snapshot()}, which may encode the state at once. */
-    @Nullable
-    Snapshot capture(Supplier<@Nullable Snapshot> snapshot) {
+    public @Nullable Snapshot capture(Supplier<@Nullable Snapshot> snapshot) {
         begin();
         try {
             return snapshot.get();
@@ -60,7 +60,7 @@ final class SnapshotLayouts extends CodecWatch {
         }
     }
 
-    Snapshot watchView(Snapshot view) {
+    public Snapshot watchView(Snapshot view) {
         return out -> {
             begin();
             try {
@@ -71,8 +71,8 @@ final class SnapshotLayouts extends CodecWatch {
         };
     }
 
-    WholeRestore.Target watchRestore(WholeRestore.Target restore) {
-        return mount > MountTable.APPLICATION_ID_MAX
+    public WholeRestore.Target watchRestore(WholeRestore.Target restore) {
+        return mount > MountVersion.APPLICATION_ID_MAX
                 ? restore
                 : in -> {
                     begin();
@@ -114,7 +114,7 @@ final class SnapshotLayouts extends CodecWatch {
     }
 
     /** Returns whether a record codec has read a snapshot that has no layouts. */
-    boolean hasReadUnchecked() {
+    public boolean hasReadUnchecked() {
         return stored != null && stored.isEmpty();
     }
 }
