@@ -105,6 +105,17 @@ final class JsonLines {
                 : littleEndian ? buffer[at + 1] << 8 | buffer[at] : buffer[at] << 8 | buffer[at + 1];
     }
 
+    private int endOfLine(int start) {
+        int at = start;
+        for (int end = limit, step = unitBytes; at < end; at += step) {
+            int unit = unitAt(at);
+            if (unit == '\n' || unit == '\r') {
+                break;
+            }
+        }
+        return at;
+    }
+
     private String readLine() throws IOException {
         if (afterReturn && unitAt(position) == '\n') {
             position += unitBytes;
@@ -113,9 +124,7 @@ final class JsonLines {
         boolean ended = false;
         while (!ended && fill()) {
             int start = position;
-            while (position < limit && unitAt(position) != '\n' && unitAt(position) != '\r') {
-                position += unitBytes;
-            }
+            position = endOfLine(start);
             line.write(buffer, start, Math.min(position, limit) - start);
             requireRoom(line.size());
             ended = position < limit;
