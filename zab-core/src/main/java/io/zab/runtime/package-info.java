@@ -15,8 +15,8 @@
  *
  * <p>This package has the node, the protocol thread and the wiring. Each sub-package uses only those after it:
  * {@code record}, {@code heap}, {@code backup}, {@code continuous}, {@code compare}, {@code query}, {@code apply},
- * {@code admission}, {@code log}, {@code ondisk}, {@code mount}, {@code request}, {@code resize}, {@code status}, {@code support}.
- * A class or member is public only if another package needs it.
+ * {@code admission}, {@code log}, {@code ondisk}, {@code mount}, {@code layout}, {@code request}, {@code resize},
+ * {@code status}, {@code support}. A class or member is public only if another package needs it.
  *
  * <p>A node's threads are daemons named {@code zab-<cluster>-<id>-<role>}. The {@code protocol} thread owns the peer,
  * {@code log} the data directory, and {@code apply} the state machine. A {@code callback} thread exists unless the
