@@ -95,8 +95,8 @@ public final class RecordMachine implements TypedStateMachine<Patch, Decision>, 
         try {
             return check.refusal(layout, CodecLayout.parse(storedLayout), activeVersion);
         } catch (IllegalArgumentException _) {
-            return Optional
-                    .empty(); // It has a newer zab's type or an older one's unescaped name, so it proves no change.
+            // It has a newer zab's type or an older one's unescaped name, so it proves no change.
+            return Optional.empty();
         }
     }
 
