@@ -115,6 +115,22 @@ class HeldUpgradeCallsTest {
     }
 
     @Test
+    void callsThatAClientMakesBeforeItAttachesWaitInOrderForTheirVersion() {
+        cluster = ScriptedCluster.atVersion(3);
+        Engine zab = cluster.connect(2, "any").zab;
+        var cancelled = mail(zab).cancelByKey("key");
+        var put = zab.config().put("key", new byte[1]);
+
+        cluster.activate(4);
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(cluster.await(zab.config().get("key"))).isEmpty();
+        cluster.completeUpgrade();
+
+        assertThat(cluster.await(cancelled)).isFalse();
+        cluster.await(put);
+    }
+
+    @Test
     void clientRefusesEveryCallAtOnceUntilTheUpgradeIsFinished() {
         holdAt(3);
         Engine zab = cluster.connect(2, "any").zab;

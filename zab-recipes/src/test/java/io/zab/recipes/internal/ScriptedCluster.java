@@ -431,7 +431,11 @@ public final class ScriptedCluster {
     }
 
     public void completeUpgrade() {
-        version = Records.VERSION;
+        activate(Records.VERSION);
+    }
+
+    public void activate(int next) {
+        version = next;
         advance(Timeouts.defaults().heartbeat());
     }
 

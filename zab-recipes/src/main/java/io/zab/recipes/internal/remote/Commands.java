@@ -10,6 +10,7 @@ import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
 import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,12 +47,15 @@ final class Commands {
 
     void add(byte[] record, Duration deadline, RecipeHost.Completion completion) {
         Request command = new Request(record, completion);
-        command.expireAfter(
-                host.process().scheduler(),
-                deadline,
-                () -> unsent.remove(command)
-                        ? host.deadlinePassed(deadline)
-                        : unknown("no server answered within " + deadline.toMillis() + " ms"));
+        command.expireAfter(host.process().scheduler(), deadline, () -> {
+            if (!unsent.remove(command)) {
+                return unknown("no server answered within " + deadline.toMillis() + " ms");
+            }
+            if (!isActive(command)) {
+                pump(); // It may have held the later ones back.
+            }
+            return host.deadlinePassed(deadline);
+        });
         unsent.add(command);
         pump();
     }
@@ -71,6 +75,7 @@ final class Commands {
         while ((host.uplink.isAnswering()
                         || (host.uplink.isAttached() && host.process().isClosed()))
                 && !unsent.isEmpty()
+                && isActive(unsent.iterator().next())
                 && lastNumber - acknowledged() < ClientCommand.WINDOW
                 && sentBytes < windowBytes) {
             Request command = unsent.iterator().next();
@@ -78,6 +83,11 @@ final class Commands {
             sent.put(++lastNumber, command);
             send(lastNumber, command);
         }
+    }
+
+    /** A command from before the first connection may need a later version than the cluster's state has. */
+    private boolean isActive(Request command) {
+        return Records.versionOf(command.bytes) <= host.activeVersion();
     }
 
     private void send(long number, Request command) {

@@ -157,6 +157,7 @@ public final class RemoteHost implements RecipeHost {
 
     void onActive(int version) {
         activeVersion = Math.max(activeVersion, version);
+        commands.pump();
     }
 
     void onAttached(long asIdentity, Frame.Attached attached, List<View> views) {
