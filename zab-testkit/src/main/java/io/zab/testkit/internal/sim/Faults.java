@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.testkit.sim.Fault;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -93,7 +94,7 @@ final class Faults implements FaultScheduler {
 
     /** Returns the leaders whose writes the peers must refuse now. */
     Set<PeerId> refusedLeaders() {
-        return on ? lostFiles.leaders() : Set.of();
+        return on ? lostFiles.leaders() : Collections.emptySet();
     }
 
     /** Returns the faults injected so far, in order. */

@@ -2,6 +2,7 @@ package io.zab.testkit.internal.sim;
 
 import io.zab.PeerId;
 import io.zab.testkit.sim.Fault;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -16,7 +17,7 @@ final class LostFilesFault {
     private final DecisionRandom random;
     private final List<Decision> decisions;
     private final boolean enabled;
-    private Set<PeerId> leaders = Set.of();
+    private Set<PeerId> leaders = Collections.emptySet();
     private long until;
 
     LostFilesFault(
@@ -43,7 +44,7 @@ final class LostFilesFault {
         }
         random.select(id);
         if (random.nextInt(8) == 0) {
-            leaders = Set.of(PeerId.of(targets.leaderOr(targets.anyPeer())));
+            leaders = Collections.singleton(PeerId.of(targets.leaderOr(targets.anyPeer())));
             until = simulation.now() + targets.duration();
             decisions.add(new Decision(id, "lost files"));
             simulation.note(0, "FAULT", id + " lost files at " + leaders, until);
@@ -52,6 +53,6 @@ final class LostFilesFault {
 
     /** Returns the leaders that are reported now. */
     Set<PeerId> leaders() {
-        return simulation.now() < until ? leaders : Set.of();
+        return simulation.now() < until ? leaders : Collections.emptySet();
     }
 }

@@ -3,7 +3,8 @@ package io.zab.testkit.internal.invariant.peer;
 import io.zab.PeerId;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.WriteRequest;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -13,8 +14,8 @@ import java.util.Set;
 final class RefusesWritesForLostFiles extends PeerInvariant {
     private static final Outcome REFUSED = new Outcome.NotApplied(Outcome.Cause.FILES_LOST);
 
-    private Set<PeerId> reported = Set.of();
-    private final Set<WriteRequest> submittedSinceReport = new HashSet<>();
+    private Set<PeerId> reported = Collections.emptySet();
+    private final Set<WriteRequest> submittedSinceReport = new LinkedHashSet<>();
 
     RefusesWritesForLostFiles(ProcessState state) {
         super(state, "A9");
