@@ -26,7 +26,7 @@ final class BackupCluster implements AutoCloseable {
     private final List<Replicated<Entries>> records = new ArrayList<>();
     private long updates;
 
-    BackupCluster(Path root, boolean continuous) throws Exception {
+    BackupCluster(Path root, Path backups, boolean continuous) throws Exception {
         List<Integer> ports = Loopback.freePorts(3);
         String peers = "1=127.0.0.1:" + ports.get(0) + ",2=127.0.0.1:" + ports.get(1) + ",3=127.0.0.1:" + ports.get(2);
         try {
@@ -42,7 +42,7 @@ final class BackupCluster implements AutoCloseable {
                         "zab.data-dir",
                         root.resolve("data-" + id),
                         "zab.backup.dir",
-                        backupsIn(root),
+                        backups,
                         "zab.backup.continuous",
                         continuous));
                 Replicated<Entries> record = newRecord();
@@ -59,10 +59,6 @@ final class BackupCluster implements AutoCloseable {
             close();
             throw e;
         }
-    }
-
-    static Path backupsIn(Path root) {
-        return root.resolve("backups");
     }
 
     static Replicated<Entries> newRecord() {

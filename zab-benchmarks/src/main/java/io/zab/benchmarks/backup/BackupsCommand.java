@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /** The {@code backups} command. */
@@ -48,6 +50,12 @@ public final class BackupsCommand extends Subcommand {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
+    @Option(
+            names = "--backup-dir",
+            showDefaultValue = Visibility.NEVER,
+            description = "Directory for the backups while the writes are compared. The default is --dir.")
+    private @Nullable Path backupDirectory;
+
     @Override
     protected int run(CommandLine commandLine) throws Exception {
         Duration measured = Options.duration(commandLine, "--seconds", seconds);
@@ -56,7 +64,9 @@ public final class BackupsCommand extends Subcommand {
         Options.positive(commandLine, "--outstanding", outstanding);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
-        MarkdownTable writes = measureWrites(data, measured, runner);
+        DataDirectory share =
+                backupDirectory == null ? data : new DataDirectory(commandLine, "--backup-dir", backupDirectory);
+        MarkdownTable writes = measureWrites(data, share, measured, runner);
         MarkdownTable reads = new MarkdownTable(
                 1,
                 "Log, MB | Written in, s | Loaded in, s | Written / loaded | Checked in, s | Old heap while loading, MB");
@@ -72,13 +82,14 @@ public final class BackupsCommand extends Subcommand {
         return 0;
     }
 
-    private MarkdownTable measureWrites(DataDirectory data, Duration measured, Runner runner) throws Exception {
+    private MarkdownTable measureWrites(DataDirectory data, DataDirectory share, Duration measured, Runner runner)
+            throws Exception {
         List<Double> without = new ArrayList<>();
         List<Double> with = new ArrayList<>();
-        data.inSubdirectory(root -> measureRate(root, true, measured)); // This compiles the code for both.
+        measureRate(data, share, true, measured); // This compiles the code for both.
         for (int turn = 0; turn < 2 * repetitions; turn++) {
             boolean continuous = (turn + 1) / 2 % 2 == 1; // Each goes first in every other pair.
-            double rate = data.inSubdirectory(root -> measureRate(root, continuous, measured));
+            double rate = measureRate(data, share, continuous, measured);
             (continuous ? with : without).add(rate);
             runner.log(continuous ? "with the copy" : "without", Figures.number(rate) + " updates/s");
         }
@@ -91,11 +102,14 @@ public final class BackupsCommand extends Subcommand {
         return table;
     }
 
-    private double measureRate(Path root, boolean continuous, Duration measured) throws Exception {
-        try (BackupCluster cluster = new BackupCluster(root, continuous)) {
-            writeFor(cluster, measured);
-            return writeFor(cluster, measured);
-        }
+    private double measureRate(DataDirectory data, DataDirectory share, boolean continuous, Duration measured)
+            throws Exception {
+        return data.inSubdirectory(root -> share.inSubdirectory(backups -> {
+            try (BackupCluster cluster = new BackupCluster(root, backups, continuous)) {
+                writeFor(cluster, measured);
+                return writeFor(cluster, measured);
+            }
+        }));
     }
 
     private double writeFor(BackupCluster cluster, Duration duration) throws InterruptedException {
@@ -105,10 +119,10 @@ public final class BackupsCommand extends Subcommand {
     }
 
     private String[] measureRead(Path root, int size) throws Exception {
-        Path backups = BackupCluster.backupsIn(root);
+        Path backups = root.resolve("backups");
         double written;
         int hash;
-        try (BackupCluster cluster = new BackupCluster(root, true)) {
+        try (BackupCluster cluster = new BackupCluster(root, backups, true)) {
             long began = System.nanoTime();
             cluster.write(valueBytes, outstanding, new LogSize(backups, size * 1_000_000L)::isReached);
             written = secondsSince(began);
