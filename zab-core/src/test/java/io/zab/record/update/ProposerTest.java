@@ -190,6 +190,18 @@ class ProposerTest {
         assertThat(next.runs).isZero();
     }
 
+    /** The next command would follow the unknown one in the chain, without having seen its writes. */
+    @Test
+    void nothingBuildsOnACommandWhoseSuccessorHasAnUnknownOutcome() {
+        send(new Call(names -> names.all().add("a")));
+        proposer.onUnknown(send(new Call(names -> names.all().add("b"))), UNKNOWN);
+        Call next = new Call(names -> names.all().add("b"));
+
+        advance(next);
+
+        assertThat(next.runs).isZero();
+    }
+
     @Test
     void readBeforeAClearInTheSameCommandIsValidated() throws IOException {
         Attempt<Names> first = send(new Call(names -> names.all().add("a")));
