@@ -147,28 +147,6 @@ public final class Tree implements Iterable<Tree.Node> {
         return new Node(page, rest);
     }
 
-    /** Returns the highest revision in a range, or 0 if it is empty, in logarithmic time. */
-    public long newest(int from, int to) {
-        return from < to ? newest(root, from, to) : 0;
-    }
-
-    private static long newest(Page page, int from, int to) {
-        if (from <= 0 && to >= page.size()) {
-            return page.newest();
-        }
-        long highest = 0;
-        for (int at = 0, start = 0; at < page.width() && start < to; at++) {
-            int end = start + (page.height == 0 ? 1 : page.childSize(at));
-            if (end > from) {
-                highest = Math.max(
-                        highest,
-                        page.height == 0 ? page.revision(at) : newest(page.child(at), from - start, to - start));
-            }
-            start = end;
-        }
-        return highest;
-    }
-
     /**
      * Returns whether a range has an entry above this revision that passes a test. It tests such entries in order until one
      * passes, and skips the pages that have none.

@@ -333,7 +333,7 @@ class TreeTest {
                     .mapToLong(entry -> entry.getValue().revision())
                     .max()
                     .orElse(0);
-            assertEquals(newest, tree.newest(from, to));
+            assertEquals(false, tree.anyNewer(from, to, newest, _ -> true));
             assertEquals(newest > 0, tree.anyNewer(from, to, Math.max(0, newest - 1), _ -> true));
             long base = random.nextLong(newest + 1);
             List<Key> visited = new ArrayList<>();

@@ -57,12 +57,12 @@ class TestingPageTest {
     @ZabCluster(factory = "addTheatre")
     void consumerUpdatesTheRecordOfItsNode(TestCluster<Theatre> cluster) throws Exception {
         Theatre first = cluster.get(1);
-        first.recipes().queue("wishes", Codec.strings()).consume(1, wish -> {
-            String seat = wish.value();
+        first.recipes().queue("requests", Codec.strings()).consume(1, request -> {
+            String seat = request.value();
             first.seats().execute(all -> all.book(seat, "ann")).get();
         });
 
-        cluster.get(2).recipes().queue("wishes", Codec.strings()).offer("A1").get();
+        cluster.get(2).recipes().queue("requests", Codec.strings()).offer("A1").get();
 
         cluster.await(() -> cluster.get(3).seats().read().get().guests().containsKey("A1"));
     }
